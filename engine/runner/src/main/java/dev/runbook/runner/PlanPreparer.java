@@ -57,6 +57,8 @@ final class PlanPreparer {
      */
     private Supplier<List<SupplementaryPlanData.RecordedProbeResult>> probeChecks = List::of;
 
+    private Supplier<List<String>> probeNotices = List::of;
+
     PlanPreparer(Engine engine, RunbookLoadRequest request, boolean strict, PlanListener listener) {
         this.engine = engine;
         this.request = request;
@@ -144,6 +146,7 @@ final class PlanPreparer {
             return new PlanResult.PreflightFailure(probes.problems());
         }
         probeChecks = () -> probes.listProbeResultChecks(results);
+        probeNotices = () -> probes.describeMaskedResults(results);
         return switch (new RunbookLoader(engine.catalog()).applyProbeResults(request, loaded, results)) {
             case RunbookLoadResult.LoadFailure failed -> new PlanResult.InvalidInput(failed.problems());
             case RunbookLoadResult.LoadedRunbook expanded -> lintAndPlan(expanded, run);
@@ -331,6 +334,7 @@ final class PlanPreparer {
                         RunSecrets.computeSecretChecksums(plan, secrets),
                         PluginUsage.listExternalPlugins(plan, engine.catalog()),
                         matchedSecrets);
+                probeNotices.get().forEach(listener::onNotice);
                 listener.onProblems(plan.warnings());
                 listener.onPlan(plan);
                 yield new PlanResult.PreparedPlan(

@@ -45,6 +45,7 @@ record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready, Clock 
             return used;
         }
         var changedProbes = rerunProbes();
+        RunSecrets.of(plan, ready.call()).distribute(ready.secrets(), ready.fleet());
         if (!changedProbes.isEmpty()) {
             return changedProbes;
         }
@@ -85,7 +86,9 @@ record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready, Clock 
                         fleet.nodes().keySet(),
                         host -> probes.stream()
                                 .filter(probe -> probe.host().equals(host))
-                                .flatMap(probe -> ProbeRunner.findChangedProbeResult(probe, fleet.node(host)).stream())
+                                .flatMap(probe ->
+                                        ProbeRunner.findChangedProbeResult(probe, fleet.node(host), ready.secrets())
+                                                .stream())
                                 .map(change -> buildStalePlanReason(host, change))
                                 .toList())
                 .values()

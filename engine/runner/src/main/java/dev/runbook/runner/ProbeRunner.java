@@ -1,5 +1,6 @@
 package dev.runbook.runner;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
@@ -37,6 +38,7 @@ final class ProbeRunner {
     private final RunbookLoadResult.LoadedRunbook loaded;
     private final Secrets secrets;
     private final Map<ProbeResults.ProbeKey, ProbeDeclaration.ProbeParameters> probes = new LinkedHashMap<>();
+    private final Map<ProbeResults.ProbeKey, List<String>> printedSecrets = new ConcurrentHashMap<>();
     private final Set<Problem> problems = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /** Evaluates the parameters of every probe on each of its hosts. */
@@ -92,29 +94,59 @@ final class ProbeRunner {
         NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
             for (var key : listProbesOnHost(host)) {
                 var command = createProbeCommand(key);
-                fleet.node(host)
-                        .setSecrets(
-                                secrets.filterByName(command.streamSecretNames().toList()));
-                var result = fleet.node(host).executeReadOnlyActionWithoutLock(command);
+                var result = execute(fleet.node(host), command, secrets, List.of());
                 if (!(result instanceof ActionResult.SuccessResult success)) {
                     problems.add(createProbeFailureProblem(
                             key, command, result.findFailure().orElseThrow()));
                     break;
                 }
-                results.put(key, success.output().orElseThrow());
+                var output = success.output().orElseThrow();
+                var printed = listPrintedSecrets(output);
+                printedSecrets.put(key, printed);
+                results.put(key, output.mapOutput(secrets.filterByName(printed)::mask));
             }
             return host;
         });
         return new ProbeResults(results);
     }
 
+    /**
+     * Runs a probe. The host gets only the secrets that the probe uses, so that its output is the same before and after
+     * planning. The controller masks the secrets that {@code masked} names.
+     */
+    private static ActionResult execute(Node node, Action command, Secrets secrets, List<String> masked) {
+        node.setSecrets(secrets.filterByName(command.streamSecretNames().toList()));
+        node.setMaskedSecrets(secrets.filterByName(masked));
+        return node.executeReadOnlyActionWithoutLock(command);
+    }
+
+    private List<String> listPrintedSecrets(CommandResult output) {
+        return secrets.values().keySet().stream()
+                .filter(name -> !output.mapOutput(secrets.filterByName(List.of(name))::mask)
+                        .equals(output))
+                .sorted()
+                .toList();
+    }
+
+    /** Returns a notice for each probe whose masked output the plan uses, because a step may write the mask to a file. */
+    List<String> describeMaskedResults(ProbeResults results) {
+        return probes.keySet().stream()
+                .filter(key -> !printedSecrets.getOrDefault(key, List.of()).isEmpty())
+                .filter(key -> results.collectUsedValues(key).values().stream()
+                        .anyMatch(value -> value.toString().contains(Secrets.MASK)))
+                .map(key -> "warning: the output of probe " + key.probe() + " on " + key.host()
+                        + " contains the secret " + String.join(", ", printedSecrets.getOrDefault(key, List.of()))
+                        + ". Expressions see " + Secrets.MASK + " in its place.")
+                .toList();
+    }
+
     private RunCommandAction createProbeCommand(ProbeResults.ProbeKey key) {
         return Objects.requireNonNull(probes.get(key)).toCommand();
     }
 
-    private static Problem createProbeFailureProblem(
+    private Problem createProbeFailureProblem(
             ProbeResults.ProbeKey key, RunCommandAction command, OperationFailure failure) {
-        var lastLine = failure.stderr()
+        var lastLine = secrets.mask(failure.stderr())
                 .lines()
                 .reduce((_, next) -> next)
                 .map(line -> ": " + line)
@@ -123,7 +155,7 @@ final class ProbeRunner {
                 key.host(),
                 "probe-failed",
                 "probe " + key.probe() + " (`" + CommandText.formatCommandLine(command.argv()) + "`) failed: "
-                        + failure.summary() + lastLine,
+                        + secrets.mask(failure.summary()) + lastLine,
                 failure.exitCode().isPresent()
                         ? "if this exit status is a valid result, add it to the ok_codes of the probe"
                         : "");
@@ -137,18 +169,27 @@ final class ProbeRunner {
             results.collectUsedValues(key).forEach((field, value) -> digests.put(field, computeDigest(value)));
             if (!digests.isEmpty()) {
                 checks.add(new SupplementaryPlanData.RecordedProbeResult(
-                        key.probe(), key.host(), createProbeCommand(key), digests));
+                        key.probe(),
+                        key.host(),
+                        createProbeCommand(key),
+                        digests,
+                        Optional.ofNullable(printedSecrets.get(key)).filter(names -> !names.isEmpty())));
             }
         }
         return checks;
     }
 
-    /** Repeats a probe, and describes how its result differs from the result that the plan used. */
-    static Optional<String> findChangedProbeResult(SupplementaryPlanData.RecordedProbeResult check, Node node) {
-        var result = node.executeReadOnlyActionWithoutLock(check.command());
+    /**
+     * Repeats a probe, and describes how its result differs from the result that the plan used. Replaces the secrets of
+     * the node.
+     */
+    static Optional<String> findChangedProbeResult(
+            SupplementaryPlanData.RecordedProbeResult check, Node node, Secrets secrets) {
+        var result =
+                execute(node, check.command(), secrets, check.maskedSecrets().orElse(List.of()));
         if (!(result instanceof ActionResult.SuccessResult success)) {
             return Optional.of("probe " + check.probe() + " succeeded during planning but now fails ("
-                    + result.findFailure().orElseThrow().summary() + ")");
+                    + secrets.mask(result.findFailure().orElseThrow().summary()) + ")");
         }
         var now = success.output().orElseThrow();
         return new TreeMap<>(check.digests())

@@ -173,7 +173,10 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
 
     /** Returns the names of the secret inputs that any action, probe or comparison of the run uses. */
     List<String> listSecretNames() {
-        return streamUsedAndMatchedNames(streamAllActions()).distinct().toList();
+        var masked = supplement.probes().stream().flatMap(probe -> probe.maskedSecrets().orElse(List.of()).stream());
+        return Stream.concat(streamUsedAndMatchedNames(streamAllActions()), masked)
+                .distinct()
+                .toList();
     }
 
     private Stream<String> streamUsedAndMatchedNames(Stream<Action> actions) {
@@ -182,7 +185,7 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
                 supplement.matchedSecrets().orElse(Map.of()).values().stream().flatMap(List::stream));
     }
 
-    /** Sends each host the secrets that its actions and probes use, or that its files contain. */
+    /** Sends each host the secrets that its actions and probes use, or that its files contain. All are masked. */
     void distribute(Secrets secrets, NodeSet fleet) {
         fleet.nodes().forEach((host, node) -> {
             var actions = Stream.concat(
@@ -191,6 +194,7 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
                             .filter(probe -> probe.host().equals(host))
                             .map(SupplementaryPlanData.RecordedProbeResult::command));
             var matched = supplement.matchedSecrets().orElse(Map.of()).getOrDefault(host, List.of());
+            node.setMaskedSecrets(secrets);
             node.setSecrets(
                     secrets.filterByName(Stream.concat(actions.flatMap(Action::streamSecretNames), matched.stream())
                             .toList()));

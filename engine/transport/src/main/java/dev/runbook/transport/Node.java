@@ -40,6 +40,9 @@ public interface Node extends HostConnection, AutoCloseable {
      */
     default void setSecrets(Secrets secrets) {}
 
+    /** Sets further secrets to mask in the output of commands. The controller masks them, and never sends them. */
+    default void setMaskedSecrets(Secrets secrets) {}
+
     /**
      * Acquires this host's lock for a run and creates the run's directory on the host. The lock is acquired with an
      * atomic rename. The same run can take over the lock with a higher epoch, but a different run cannot.

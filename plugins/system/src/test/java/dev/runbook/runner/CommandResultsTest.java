@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Secrets;
+import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.RunEvent;
 import java.net.InetAddress;
@@ -436,5 +437,32 @@ class CommandResultsTest extends LocalShellsTestBase {
                 .filteredOn(Problem::isError)
                 .extracting(Problem::code)
                 .containsExactly(code);
+    }
+
+    /** Only host a uses the secret, so host b must not receive the secret in order to mask it. */
+    @Test
+    void masksSecretInputThatProbeOrCommandPrints() throws Exception {
+        Files.writeString(directory.resolve("secret"), "sample-value");
+        var values = Files.writeString(directory.resolve("values.yml"), "word: sample-value");
+        extraVariables.add(new RunbookLoadRequest.InputArgument("@" + values, "-e"));
+        var probe = "inputs: {word: {type: secret}}\nprobes: {old: {argv: [sh, -c, 'cat DIR/secret']}}\n";
+        var steps = """
+            steps:
+              - {id: read, command: {argv: [cat, DIR/secret], read_only: true}}
+              - debug: {msg: "${{ probes.old.stdout }} and ${{ steps.read.stdout }}"}
+              - {hosts: a, command: {argv: [id], undo: [id]}, environment: {WORD: "${{ inputs.word }}"}}
+            """;
+
+        var result = apply(probe + steps);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(messages).contains("a: ******** and ********", "b: ******** and ********");
+        assertThat(engine.store().journalPath(result.run())).content().doesNotContain("sample-value");
+
+        assertThat(plan(probe.replace("secret']", "secret >&2; false']") + steps))
+                .isInstanceOfSatisfying(
+                        PlanResult.PreflightFailure.class,
+                        failed -> assertThat(failed.problems().getFirst().summary())
+                                .endsWith(": ********"));
     }
 }

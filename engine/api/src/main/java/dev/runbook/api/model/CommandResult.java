@@ -1,6 +1,7 @@
 package dev.runbook.api.model;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +40,12 @@ public record CommandResult(int code, String stdout, String stderr, boolean trun
 
     /** Returns a copy of this result in which {@link SecretMasker} has masked the output. */
     public CommandResult withSecretsMasked() {
-        return new CommandResult(code, SecretMasker.maskSecrets(stdout), SecretMasker.maskSecrets(stderr), truncated);
+        return mapOutput(SecretMasker::maskSecrets);
+    }
+
+    /** Returns a copy of this result in which a function has changed the standard output and the standard error. */
+    public CommandResult mapOutput(UnaryOperator<String> change) {
+        return new CommandResult(code, change.apply(stdout), change.apply(stderr), truncated);
     }
 
     /** Returns the lines of the standard output, followed by those of the standard error. */

@@ -36,8 +36,18 @@ public record SupplementaryPlanData(
      * A probe to repeat once the hosts are locked.
      *
      * @param digests the SHA-256 of each field of the result that the plan used, by field name
+     * @param maskedSecrets the names of the secrets that the controller masked before it computed the digests
      */
-    public record RecordedProbeResult(String probe, String host, Action command, Map<String, String> digests) {
+    public record RecordedProbeResult(
+            String probe,
+            String host,
+            Action command,
+            Map<String, String> digests,
+            Optional<List<String>> maskedSecrets) {
+        public RecordedProbeResult(String probe, String host, Action command, Map<String, String> digests) {
+            this(probe, host, command, digests, Optional.empty());
+        }
+
         public RecordedProbeResult {
             digests = Map.copyOf(digests);
         }

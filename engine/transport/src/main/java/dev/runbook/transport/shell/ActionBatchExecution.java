@@ -2,6 +2,7 @@ package dev.runbook.transport.shell;
 
 import com.google.common.collect.Maps;
 import dev.runbook.api.action.CommandOptions;
+import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.HostConnection;
 import dev.runbook.api.action.NodeUnreachableException;
@@ -60,6 +61,7 @@ final class ActionBatchExecution {
     private final LocalActionExecutor controllerActions;
     private final CommandResultEvaluator evaluation;
     private final Secrets secrets;
+    private final UnaryOperator<String> masker;
     private final Duration grace;
     private final ActionListener listener;
     private final StringBuilder script = new StringBuilder();
@@ -80,12 +82,14 @@ final class ActionBatchExecution {
             LocalActionExecutor controllerActions,
             CommandResultEvaluator evaluation,
             Secrets secrets,
+            UnaryOperator<String> masker,
             Duration grace,
             ActionListener listener) {
         this.batch = batch;
         this.calls = BatchScriptRenderer.renderActions(batch, secrets);
         this.evaluation = evaluation;
         this.secrets = secrets;
+        this.masker = masker;
         this.shell = shell;
         this.controllerActions = controllerActions;
         this.grace = grace;
@@ -103,7 +107,7 @@ final class ActionBatchExecution {
      */
     void run(String session, String token) throws ShellDisconnectedException {
         script.append(BatchScriptRenderer.renderBatchStart(batch, session, token));
-        shell.setProgressListener(seen -> listener.onWaiting(results.size(), secrets.mask(seen)));
+        shell.setProgressListener(seen -> listener.onWaiting(results.size(), masker.apply(seen)));
         try {
             for (var index = 0; index < calls.size() && canExecuteNextAction(); index = results.size()) {
                 switch (ActionExecution.of(batch, index)) {
@@ -389,7 +393,7 @@ final class ActionBatchExecution {
         @Override
         public void reportStatus(String status) {
             recordProgress();
-            listener.onWaiting(index, secrets.mask(status));
+            listener.onWaiting(index, masker.apply(status));
         }
 
         @Override
@@ -504,9 +508,13 @@ final class ActionBatchExecution {
         var result = unmasked;
         if (unmasked instanceof ActionResult.FailedResult(var failure, var took)) {
             result = new ActionResult.FailedResult(
-                    mask(failure, text -> SecretMasker.maskSecrets(secrets.mask(text))), took);
+                    mask(failure, text -> SecretMasker.maskSecrets(masker.apply(text))), took);
         } else if (unmasked instanceof ActionResult.PreconditionFailedResult(var failure, var took)) {
-            result = new ActionResult.PreconditionFailedResult(mask(failure, secrets::mask), took);
+            result = new ActionResult.PreconditionFailedResult(mask(failure, masker), took);
+        } else if (unmasked instanceof ActionResult.SuccessResult(var took, var note, var output)) {
+            boolean quotesOutput = batch.actions().get(results.size()) instanceof ControllerEvaluatedAction;
+            result = new ActionResult.SuccessResult(
+                    took, quotesOutput ? note.map(masker) : note, output.map(each -> each.mapOutput(masker)));
         }
         results.add(result);
         listener.onFinished(results.size() - 1, result);

@@ -66,6 +66,7 @@ public final class RemoteShellNode implements Node {
     private volatile boolean keepsRunState = true;
     private volatile @Nullable RebootHandler rebooting;
     private volatile Secrets secrets = Secrets.NONE;
+    private volatile Secrets maskedSecrets = Secrets.NONE;
 
     /** The state that is needed to cancel a running batch of actions. */
     private record RunningBatch(String run, String token, NodeConnection link, AtomicBoolean cancelled) {}
@@ -106,6 +107,16 @@ public final class RemoteShellNode implements Node {
     }
 
     @Override
+    public void setMaskedSecrets(Secrets values) {
+        maskedSecrets = values;
+    }
+
+    /** Masks the secrets of this host, and those that the host does not receive. */
+    String maskSecrets(String text) {
+        return maskedSecrets.mask(secrets.mask(text));
+    }
+
+    @Override
     public String name() {
         return name;
     }
@@ -135,6 +146,7 @@ public final class RemoteShellNode implements Node {
                     controllerActions,
                     new CommandResultEvaluator(this, current.shell(), shared, batch.run()),
                     secrets,
+                    this::maskSecrets,
                     settings.grace(),
                     listener);
         } catch (NodeUnreachableException e) {
@@ -291,7 +303,7 @@ public final class RemoteShellNode implements Node {
                 return new ProbeResult.ProbeSuccess();
             }
             var found = outcome.decodeOutput().strip();
-            return new ProbeResult.ProbeFailure(secrets.mask(found.isEmpty() ? outcome.describeFailure() : found));
+            return new ProbeResult.ProbeFailure(maskSecrets(found.isEmpty() ? outcome.describeFailure() : found));
         });
     }
 
