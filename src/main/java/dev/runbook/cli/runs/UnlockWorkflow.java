@@ -12,6 +12,7 @@ import dev.runbook.transport.NodeSet;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Shows the host locks of other processes, asks for confirmation, and has the engine release the locks. */
 record UnlockWorkflow(Terminal terminal, Engine engine, NodeSet fleet) {
@@ -73,7 +74,12 @@ record UnlockWorkflow(Terminal terminal, Engine engine, NodeSet fleet) {
             terminal.printNote("Run " + run + " has stopped etcd and has not finished. Use `runbook rollback " + run
                     + "` or `runbook resume " + run + "`; on another machine, add `--from-node " + host
                     + " -i INVENTORY`.");
-            var replaced = ReplacedDataFinder.findReplacedData(plan);
+            // Each host stores only its own actions.
+            var replaced = new TreeMap<>(ReplacedDataFinder.findReplacedData(plan));
+            held.values().stream()
+                    .filter(other -> other.holder().run().equals(run))
+                    .flatMap(other -> other.unfinishedChange().stream())
+                    .forEach(part -> replaced.putAll(ReplacedDataFinder.findReplacedData(part)));
             if (!replaced.isEmpty()) {
                 terminal.printNote("If these directories exist, they hold the data from before the run. A later restore"
                         + " or revert does not use them:");

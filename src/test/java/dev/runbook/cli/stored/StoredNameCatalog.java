@@ -13,7 +13,9 @@ import dev.runbook.cluster.factsfile.FactsFile;
 import dev.runbook.controlplane.model.ControlPlaneRoles;
 import dev.runbook.controlplane.model.RestoredMemberSpec;
 import dev.runbook.formats.json.JsonRecordMapper;
+import dev.runbook.runtime.journal.HostPlanFile;
 import dev.runbook.runtime.journal.RunEvent;
+import dev.runbook.runtime.journal.WithheldAction;
 import dev.runbook.runtime.planfile.DriftDetector;
 import dev.runbook.runtime.planfile.SavedPlanFile;
 import java.lang.reflect.ParameterizedType;
@@ -76,6 +78,9 @@ final class StoredNameCatalog {
     static List<String> listAll() {
         return list(Map.of(
                 "journal", RunEvent.class,
+                "host-plan-index", HostPlanFile.Index.class,
+                "host-plan-part", findDocumentType(HostPlanFile.class),
+                "withheld-action", WithheldAction.class,
                 "saved-plan", findDocumentType(SavedPlanFile.class),
                 "facts", findDocumentType(FactsFile.class),
                 "backup-manifest", BackupManifest.class,

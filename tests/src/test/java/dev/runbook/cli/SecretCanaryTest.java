@@ -3,11 +3,11 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.runbook.api.model.Sha256;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.SecretScan;
+import dev.runbook.runtime.journal.HostPlanFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -198,7 +198,8 @@ class SecretCanaryTest {
                         "--from-node",
                         "local",
                         "--trust-plan",
-                        Sha256.hashText(Files.readString(directory.resolve("host/runs/" + id + "/plan"))),
+                        new HostPlanFile(Files.readString(directory.resolve("host/runs/" + id + "/plan")))
+                                .computeSha256("local"),
                         "-i",
                         path("inventory.yml"),
                         "--yes",

@@ -7,12 +7,16 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.runtime.journal.HostPlanFile;
+import dev.runbook.runtime.journal.JournalFile;
+import dev.runbook.runtime.journal.RunEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
@@ -152,18 +156,24 @@ class TamperedTakeoverTest {
         run = killed.runId();
     }
 
-    /** Edits the stored plan, corrects its checksums, and returns the previous content of the file. */
+    /** Replaces the plan with a consistent forgery that has the actions of all hosts, and returns the previous file. */
     private String changePlanOnA(UnaryOperator<String> edit) throws IOException {
         var original = Files.readString(fileOnA("plan"));
+        var lines = Files.readAllLines(directory.resolve("first/runs/" + run + "/journal.jsonl"))
+                .subList(0, 2);
         var changed = new StringBuilder();
-        for (var line : original.lines().toList()) {
+        for (var line : lines) {
             var json = edit.apply(line.substring(line.indexOf(' ') + 1));
             var checksum = new CRC32C();
             checksum.update(json.getBytes(UTF_8));
             changed.append(HexFormat.of().toHexDigits((int) checksum.getValue()) + " " + json + "\n");
         }
-        assertThat(changed.toString()).isNotEqualTo(original);
-        Files.writeString(fileOnA("plan"), changed);
+        assertThat(changed.toString().lines().toList()).isNotEqualTo(lines);
+        var events = JournalFile.parseEvents(changed.toString());
+        var forged = HostPlanFile.split(
+                (RunEvent.RunBegan) events.getFirst(), (RunEvent.RunPlanned) events.getLast(), Set.of("a"));
+        Files.writeString(
+                fileOnA("plan"), List.copyOf(forged.values()).getFirst().text());
         return original;
     }
 

@@ -12,6 +12,7 @@ import dev.runbook.reports.RunHistoryFormatter;
 import dev.runbook.runtime.execute.LocalPathRewriter;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.execute.RunOwnershipTransfer;
+import dev.runbook.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunPlan;
@@ -21,6 +22,7 @@ import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -93,7 +95,60 @@ public final class PreviousRun {
             RunLock lock)
             throws IOException, UsageException {
         var id = taken.claim().run();
-        var call = ((RunEvent.RunBegan) taken.events().getFirst()).call();
+        var events = adaptToThisMachine(store, id, taken.events(), untrustedPlanDigest, inventories, files);
+        var journal = store.journalPath(id);
+        if (Files.exists(journal)) {
+            Files.move(
+                    journal,
+                    journal.resolveSibling(
+                            "journal.before-epoch-" + taken.claim().epoch() + ".jsonl"));
+        }
+        store.recordUntrustedPlanDigest(id, untrustedPlanDigest);
+        writeJournal(journal, events);
+        return new PreviousRun(id, events, Optional.of(taken.claim()), Optional.of(lock));
+    }
+
+    /**
+     * Replaces the plan in the local journal with the same plan, of which more parts have been read. The caller must
+     * hold the lock on the run directory.
+     */
+    void recordPlanParts(RunStore store, StoredPlan stored, Optional<String> untrustedPlanDigest, List<Path> files)
+            throws IOException, UsageException {
+        var steps = stored.planned().plan().steps();
+        var completed = events.stream()
+                .<RunEvent>map(event -> switch (event) {
+                    case RunEvent.RunBegan each -> each.withCall(stored.began().call());
+                    case RunEvent.RunPlanned _ -> stored.planned();
+                    case RunEvent.StepIntended each -> steps.get(each.step()).toWriteAheadEvent(each.at());
+                    case RunEvent other -> other;
+                })
+                .toList();
+        var journal = store.journalPath(id);
+        var next = journal.resolveSibling("journal.new");
+        Files.deleteIfExists(next);
+        writeJournal(
+                next,
+                adaptToThisMachine(
+                        store, id, completed, untrustedPlanDigest, began.call().inventories(), files));
+        store.recordUntrustedPlanDigest(id, untrustedPlanDigest);
+        Files.move(next, journal, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static void writeJournal(Path path, List<RunEvent> events) throws IOException {
+        try (var file = JournalFile.open(path)) {
+            events.forEach(file::append);
+        }
+    }
+
+    private static List<RunEvent> adaptToThisMachine(
+            RunStore store,
+            String id,
+            List<RunEvent> events,
+            Optional<String> untrustedPlanDigest,
+            List<String> inventories,
+            List<Path> files)
+            throws UsageException {
+        var call = ((RunEvent.RunBegan) events.getFirst()).call();
         var relocation =
                 new LocalPathRewriter(Path.of(call.artifacts()), store.runDirectory(id), indexFilesBySha256(files));
         var localCall = new RunEvent.RunInvocation(
@@ -109,30 +164,11 @@ public final class PreviousRun {
                                 ? call.supplementaryPlanDataOrEmpty()
                                 : FinallySectionRunner.replaceUntrustedCommandsWithSkipNotices(
                                         call.supplementaryPlanDataOrEmpty()));
-        var events = taken.events().stream()
+        return events.stream()
                 .map(event -> event instanceof RunEvent.RunBegan each
-                        ? new RunEvent.RunBegan(
-                                each.at(),
-                                each.run(),
-                                each.runbook(),
-                                each.hosts(),
-                                each.epoch(),
-                                localCall,
-                                each.controller())
+                        ? each.withCall(localCall)
                         : relocation.rewriteLocalPaths(event))
                 .toList();
-        var journal = store.journalPath(id);
-        if (Files.exists(journal)) {
-            Files.move(
-                    journal,
-                    journal.resolveSibling(
-                            "journal.before-epoch-" + taken.claim().epoch() + ".jsonl"));
-        }
-        store.recordUntrustedPlanDigest(id, untrustedPlanDigest);
-        try (var file = JournalFile.open(journal)) {
-            events.forEach(file::append);
-        }
-        return new PreviousRun(id, events, Optional.of(taken.claim()), Optional.of(lock));
     }
 
     static Map<String, Path> indexFilesBySha256(List<Path> files) throws UsageException {
@@ -210,6 +246,14 @@ public final class PreviousRun {
     /** Returns the plan, which is empty if the run stopped before recording it. */
     public RunPlan plan() {
         return state().plan().orElse(new RunPlan(List.of()));
+    }
+
+    /** Returns the parts of the plan that a takeover could not read from the hosts. */
+    Optional<RunEvent.MissingPlanParts> findMissingPlanParts() {
+        return events.stream()
+                .flatMap(event ->
+                        event instanceof RunEvent.RunPlanned planned ? planned.missing().stream() : Stream.empty())
+                .findFirst();
     }
 
     public boolean hasEnded() {

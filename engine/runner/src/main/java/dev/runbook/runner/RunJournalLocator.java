@@ -11,6 +11,7 @@ import dev.runbook.reports.FollowUpCommandSuggester;
 import dev.runbook.reports.RunStatusFormatter;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.execute.RunOwnershipTransfer;
+import dev.runbook.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.runtime.journal.JournalCodec;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.UnsupportedJournalException;
@@ -38,6 +39,7 @@ final class RunJournalLocator {
     private final Clock clock;
     private final RecoveryRequest request;
     private final RecoveryListener listener;
+    private boolean hasOfferedTrust;
 
     RunJournalLocator(Engine engine, RecoveryRequest request, RecoveryListener listener) {
         this.engine = engine;
@@ -78,8 +80,15 @@ final class RunJournalLocator {
         if (names.stream().noneMatch(SecretResolver::isComputed)) {
             return request.secrets();
         }
-        var digest = store.findUntrustedPlanDigest(run.runId());
-        var inventory = digest.isEmpty() || digest.equals(request.trustedPlanDigest())
+        var digest = findRequiredTrustToken(run);
+        boolean isTrusted = digest.isEmpty() || digest.equals(request.trustedPlanDigest());
+        if (!isTrusted && !hasOfferedTrust) {
+            hasOfferedTrust = true;
+            listener.onNotice("The plan was read from the hosts, and asks for these secrets: "
+                    + String.join(", ", names)
+                    + ". To let it read encrypted variables of the inventory, add --trust-plan " + digest.get() + ".");
+        }
+        var inventory = isTrusted
                 ? RunbookLoader.loadInventory(run.completeInventories(request.inventory()))
                         .inventory()
                 : new Inventory(List.of(), Map.of());
@@ -87,21 +96,84 @@ final class RunJournalLocator {
         return new SecretResolver(inventory, request.secrets()).resolve(names, _ -> {});
     }
 
+    /** Returns the value of {@code --trust-plan} for a run whose plan is not trusted. */
+    private Optional<String> findRequiredTrustToken(PreviousRun run) throws IOException {
+        return store.findUntrustedPlanDigest(run.runId())
+                .map(sha256 -> StoredPlanTrust.computeTrustToken(sha256, run.findMissingPlanParts()));
+    }
+
     private PreviousRun find() throws UsageException, IOException, LookupAbortedException {
         var run = request.run();
-        if (request.takeoverHost().isEmpty()) {
-            if (request.trustedPlanDigest().isPresent()
-                    && !request.trustedPlanDigest().equals(store.findUntrustedPlanDigest(run))) {
-                throw new UsageException("run " + run
-                        + " was not taken over with the plan that --trust-plan names; omit the option, or add"
-                        + " --from-node HOST");
-            }
-            requireApplicable(store.requireEvents(run));
+        if (request.takeoverHost().isPresent()) {
+            return takeOverFromNode(request.takeoverHost().get(), stopProcessExecutingRun(run));
         }
+        if (!completePlanUnlessRunIsActive(run)
+                && request.trustedPlanDigest().isPresent()
+                && !request.trustedPlanDigest().equals(findRequiredTrustToken(engine.findRun(run)))) {
+            throw new UsageException("run " + run
+                    + " was not taken over with the plan that --trust-plan names; omit the option, or add"
+                    + " --from-node HOST");
+        }
+        requireApplicable(store.requireEvents(run));
         var lock = stopProcessExecutingRun(run);
-        return request.takeoverHost().isPresent()
-                ? takeOverFromNode(request.takeoverHost().get(), lock)
-                : PreviousRun.load(store, run, request.filesToUpload(), lock);
+        return PreviousRun.load(store, run, request.filesToUpload(), lock);
+    }
+
+    /** Returns whether {@link #readMissingPlanParts} has added a part. */
+    private boolean completePlanUnlessRunIsActive(String run)
+            throws UsageException, IOException, LookupAbortedException {
+        if (engine.findRun(run).findMissingPlanParts().isEmpty()
+                || RunLock.findLockHolder(store, run).isPresent()) {
+            return false;
+        }
+        try (var _ = RunLock.acquire(store, run, clock)) {
+            return readMissingPlanParts(engine.findRun(run));
+        }
+    }
+
+    /**
+     * Adds the actions of the hosts that were unreachable during the takeover to the local journal.
+     *
+     * @return whether a part was added
+     */
+    private boolean readMissingPlanParts(PreviousRun run) throws UsageException, IOException, LookupAbortedException {
+        var missing = run.findMissingPlanParts().orElse(null);
+        if (missing == null || (run.hasEnded() && request.purpose() != RecoveryRequest.Purpose.REVERT)) {
+            return false;
+        }
+        try (var fleet = new InventoryHostConnector(
+                        run.completeInventories(request.inventory()), engine.connector(), listener)
+                .open(run.startEvent().hosts())
+                .orElseThrow(() -> new LookupAbortedException(new TakeoverResult.CancelledTakeover()))) {
+            var stored = collectStoredPlan(fleet, missing.planSha256()).orElse(null);
+            if (stored == null) {
+                return false;
+            }
+            var absent = stored.planned()
+                    .missing()
+                    .map(RunEvent.MissingPlanParts::hosts)
+                    .orElse(List.of());
+            var added = missing.hosts().stream()
+                    .filter(host -> !absent.contains(host))
+                    .findFirst();
+            // The new plan replaces the recorded one, so it must not lack a part that the journal has.
+            if (added.isEmpty() || !missing.hosts().containsAll(absent)) {
+                return false;
+            }
+            run.recordPlanParts(store, stored, checkStoredPlan(added.get(), fleet, stored), request.filesToUpload());
+            return true;
+        }
+    }
+
+    private Optional<StoredPlan> collectStoredPlan(NodeSet fleet, String sha256) throws UsageException {
+        try (var _ = listener.onWaitingForHosts(fleet)) {
+            return RunOwnershipTransfer.collectStoredPlan(fleet, request.run(), sha256);
+        } catch (UnsupportedJournalException e) {
+            throw new UsageException(RunStore.createUnsupportedJournalProblem(request.run(), e));
+        } catch (IOException e) {
+            throw new UsageException("cannot use the plan of run " + request.run() + " that its hosts store: "
+                    + e.getMessage() + "; continue the run on the machine that started it");
+        }
     }
 
     /**
@@ -126,7 +198,7 @@ final class RunJournalLocator {
      * reach any host of the inventory, so the agreement of the run's own hosts is not enough.
      */
     private void requireTrustedInvocation(PreviousRun run) throws UsageException, IOException {
-        var digest = store.findUntrustedPlanDigest(run.runId());
+        var digest = findRequiredTrustToken(run);
         if (digest.isEmpty() || digest.equals(request.trustedPlanDigest())) {
             return;
         }
@@ -205,11 +277,17 @@ final class RunJournalLocator {
     private PreviousRun takeOverFromNode(String host, Optional<RunLock> taken)
             throws UsageException, IOException, LookupAbortedException {
         var run = request.run();
-        var planned = loadStoredPlan(host, run);
-        var began = planned.began();
+        var first = loadStoredPlan(host, run);
+        var began = first.began();
         try (var fleet = openHostConnections(began.hosts())) {
+            var collected = collectStoredPlan(fleet, first.sha256()).orElse(first);
+            var local = new StoredPlanTrust(collected, store).findInLocalJournal(fleet);
+            var planned = local.orElse(collected);
             checkTakeoverPrecondition(fleet, planned);
-            var untrustedPlanDigest = checkStoredPlan(host, fleet, planned);
+            var untrustedPlanDigest =
+                    local.isPresent() && request.trustedPlanDigest().isEmpty()
+                            ? Optional.<String>empty()
+                            : checkStoredPlan(host, fleet, planned);
             var question = "Take over run " + run + " (" + began.runbook() + ") on " + String.join(", ", began.hosts())
                     + " from the runbook process that currently owns it?";
             if (!listener.confirm(question)) {
@@ -254,17 +332,16 @@ final class RunJournalLocator {
      *
      * @return the SHA-256 of the plan if each host still has to vouch for the plan, or empty if the plan is trusted
      */
-    private Optional<String> checkStoredPlan(String host, NodeSet fleet, RunOwnershipTransfer.StoredPlan planned)
+    private Optional<String> checkStoredPlan(String host, NodeSet fleet, StoredPlan planned)
             throws UsageException, IOException, LookupAbortedException {
         var trust = new StoredPlanTrust(planned, store);
+        var token = StoredPlanTrust.computeTrustToken(
+                planned.sha256(), planned.planned().missing());
         if (request.trustedPlanDigest().isPresent()) {
-            if (!request.trustedPlanDigest().get().equals(planned.sha256())) {
+            if (!request.trustedPlanDigest().get().equals(token)) {
                 throw new UsageException("the plan on " + host
                         + " does not have the checksum given with --trust-plan; omit the option to review the plan");
             }
-            return Optional.empty();
-        }
-        if (trust.matchesLocalJournal()) {
             return Optional.empty();
         }
         List<RunOutcome.UnresolvedAction> mismatches;
@@ -281,11 +358,18 @@ final class RunJournalLocator {
                 .map(each -> "finally, on the controller: " + JournalCodec.formatAction(each.action()))
                 .distinct()
                 .toList();
+        if (planned.planned()
+                .missing()
+                .filter(RunEvent.MissingPlanParts::controller)
+                .isPresent()) {
+            listener.onNotice("Only one host has provided its part of the plan. The inputs, the actions on the"
+                    + " controller and the \"finally\" section are not available until a second host is reachable.");
+        }
         if (!unconfirmed.isEmpty() || !finalActions.isEmpty()) {
             listener.onNotice("No host can vouch for these actions of the stored plan:");
             Stream.concat(unconfirmed.stream(), finalActions.stream()).forEach(line -> listener.onNotice("  " + line));
         }
-        var option = "--trust-plan " + planned.sha256();
+        var option = "--trust-plan " + token;
         if (!unconfirmed.isEmpty()) {
             listener.onProblems(List.of(Problem.onHost(
                     host,
@@ -313,7 +397,7 @@ final class RunJournalLocator {
                 .orElseThrow(() -> new LookupAbortedException(new TakeoverResult.CancelledTakeover()));
     }
 
-    private void checkTakeoverPrecondition(NodeSet fleet, RunOwnershipTransfer.StoredPlan planned)
+    private void checkTakeoverPrecondition(NodeSet fleet, StoredPlan planned)
             throws UsageException, IOException, LookupAbortedException {
         Optional<Boolean> committed;
         try (var _ = listener.onWaitingForHosts(fleet)) {
@@ -333,7 +417,7 @@ final class RunJournalLocator {
     /**
      * Refuses a revert if only unreachable hosts can tell whether the run is committed. A takeover would also be rejected, but would leave locks that block the alternatives.
      */
-    private void requireHostsForRevert(NodeSet fleet, RunOwnershipTransfer.StoredPlan planned)
+    private void requireHostsForRevert(NodeSet fleet, StoredPlan planned)
             throws UsageException, LookupAbortedException {
         var unreachable = engine.planUnlock(fleet).unreachable();
         if (unreachable.isEmpty()
@@ -359,14 +443,13 @@ final class RunJournalLocator {
         throw new LookupAbortedException(new TakeoverResult.RefusedTakeover());
     }
 
-    private RunOwnershipTransfer.TakeoverResult takeOverRun(NodeSet fleet, RunOwnershipTransfer.StoredPlan planned) {
+    private RunOwnershipTransfer.TakeoverResult takeOverRun(NodeSet fleet, StoredPlan planned) {
         try (var _ = listener.onWaitingForHosts(fleet)) {
             return RunOwnershipTransfer.takeOver(fleet, planned, LockOwnerName.formatOwner(), clock);
         }
     }
 
-    private RunOwnershipTransfer.StoredPlan loadStoredPlan(String host, String run)
-            throws UsageException, LookupAbortedException {
+    private StoredPlan loadStoredPlan(String host, String run) throws UsageException, LookupAbortedException {
         try (var fleet = openHostConnections(List.of(host));
                 var _ = listener.onWaitingForHosts(fleet)) {
             var found = RunOwnershipTransfer.readStoredPlan(fleet.node(host), run);

@@ -8,6 +8,7 @@ import dev.runbook.language.InputDeclaration;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.language.RunbookLoader;
+import dev.runbook.runtime.journal.RunEvent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,6 +48,13 @@ public record RunRepetition(
      */
     public Optional<Inputs> load(Catalog catalog, Set<String> otherInputs, PlanListener listener)
             throws UsageException {
+        if (earlier.findMissingPlanParts()
+                .filter(RunEvent.MissingPlanParts::controller)
+                .isPresent()) {
+            throw createRefusal(
+                    "its inputs can be read only while two of its hosts are reachable",
+                    "Bring another host back online, and run this command again.");
+        }
         requireRecordedFilesUnchanged();
         var checked = new RunbookLoader(catalog).validateRunbook(buildRequest());
         if (checked.loaded().isEmpty()) {

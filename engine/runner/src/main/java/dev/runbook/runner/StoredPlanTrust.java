@@ -3,12 +3,15 @@ package dev.runbook.runner;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.runtime.execute.ControllerAccessFinder;
 import dev.runbook.runtime.execute.LocalPathRewriter;
 import dev.runbook.runtime.execute.RunOwnershipTransfer;
-import dev.runbook.runtime.execute.RunOwnershipTransfer.StoredPlan;
+import dev.runbook.runtime.journal.HostPlanFile;
+import dev.runbook.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.runtime.journal.JournalCodec;
 import dev.runbook.runtime.journal.RunEvent;
+import dev.runbook.runtime.journal.WithheldAction;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,19 +37,33 @@ final class StoredPlanTrust {
         this.store = store;
     }
 
-    /** Returns whether this controller has planned the run, and still has the same plan in its own journal. */
-    boolean matchesLocalJournal() throws IOException {
+    /**
+     * Returns the value of {@code --trust-plan} for a plan. The value depends on the parts that are missing, because the
+     * operator has not seen them.
+     */
+    static String computeTrustToken(String sha256, Optional<RunEvent.MissingPlanParts> missing) {
+        return missing.map(parts -> Sha256.hashText(sha256 + " without " + String.join(",", parts.hosts())))
+                .orElse(sha256);
+    }
+
+    /** Returns the complete plan if this controller has planned the run, and still has that plan in its own journal. */
+    Optional<StoredPlan> findInLocalJournal(NodeSet fleet) throws IOException {
         var run = stored.began().run();
+        var events = store.readEventsBeforeCorruption(run);
         return store.findUntrustedPlanDigest(run).isEmpty()
-                && store.readEventsBeforeCorruption(run).stream()
-                        .limit(2)
-                        .toList()
-                        .equals(List.<RunEvent>of(stored.began(), stored.planned()));
+                        && events.size() >= 2
+                        && events.get(0) instanceof RunEvent.RunBegan began
+                        && events.get(1) instanceof RunEvent.RunPlanned planned
+                        && planned.missing().isEmpty()
+                        && HostPlanFile.isStoredFormOf(
+                                stored, began, planned, RunOwnershipTransfer.listStoringHosts(fleet))
+                ? Optional.of(new StoredPlan(began, planned, stored.sha256()))
+                : Optional.empty();
     }
 
     /**
      * Describes the actions that no host vouches for, one line for each. Changes nothing. An unreachable host is not
-     * listed, because its plan is compared when the host is locked.
+     * listed, because its actions are checked when they have been read.
      *
      * @param files the current locations of files that the run still has to upload
      */
@@ -69,6 +86,9 @@ final class StoredPlanTrust {
                 var where = unconfirmedHosts.getOrDefault(
                         host, Optional.of("on " + host + ", which is not a host of the run"));
                 for (var action : actions) {
+                    if (WithheldAction.isWithheld(action)) {
+                        continue;
+                    }
                     where.or(() -> finder.usesController(action)
                                     ? Optional.of("on " + host + ", with the controller's files or credentials")
                                     : Optional.empty())

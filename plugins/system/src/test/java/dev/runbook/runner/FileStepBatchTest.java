@@ -72,12 +72,14 @@ class FileStepBatchTest extends LocalShellsTestBase {
 
     @Test
     void storesLargePlanCompressed() throws Exception {
-        try (var prepared = prepare(rollOut(2, "line ".repeat(10_000)))) {
+        try (var prepared = prepare(rollOut(2, "line ".repeat(20_000)))) {
             var run = engine.apply(prepared, listener).run();
 
             assertThat(Files.size(directory.resolve("host-a/runs/" + run + "/plan")))
                     .isLessThan(10_000);
-            assertThat(RunOwnershipTransfer.readStoredPlan(prepared.fleet().node("a"), run)
+            var sha256 = RunOwnershipTransfer.readStoredPlanDigest(prepared.fleet(), "a", run)
+                    .orElseThrow();
+            assertThat(RunOwnershipTransfer.collectStoredPlan(prepared.fleet(), run, sha256)
                             .orElseThrow()
                             .planned())
                     .isIn(engine.findRun(run).events());

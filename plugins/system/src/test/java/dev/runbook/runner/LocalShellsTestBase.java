@@ -2,6 +2,7 @@ package dev.runbook.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.OperationFailure;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,6 +42,7 @@ abstract class LocalShellsTestBase {
     final List<String> messages = new CopyOnWriteArrayList<>();
     final List<SensitiveString> vaultPasswords = new ArrayList<>();
     final List<RunbookLoadRequest.InputArgument> extraVariables = new ArrayList<>();
+    final Set<String> unreachableHosts = ConcurrentHashMap.newKeySet();
     boolean isProbeExecutionAllowed = true;
     Engine engine;
 
@@ -87,11 +90,18 @@ abstract class LocalShellsTestBase {
                             host.name(),
                             "root",
                             new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
-                            () -> new CountingTransport(new LocalTransport(), scripts),
+                            () -> connect(host.name()),
                             settings,
                             shared));
         }
         return new NodeSet(nodes);
+    }
+
+    private CountingTransport connect(String host) throws NodeUnreachableException {
+        if (unreachableHosts.contains(host)) {
+            throw new NodeUnreachableException("the host is down", "start the host");
+        }
+        return new CountingTransport(new LocalTransport(), scripts);
     }
 
     static OperationFailure getFailure(RunResult result) {
@@ -112,18 +122,21 @@ abstract class LocalShellsTestBase {
         return plan;
     }
 
-    /** Plans a runbook with the given sections, in which DIR stands for the test's directory. */
-    PlanResult plan(String sections) throws UsageException, IOException {
-        var runbook = Files.writeString(
-                directory.resolve("runbook.yml"), "hosts: all\n" + sections.replace("DIR", directory.toString()));
-        var request = new RunbookLoadRequest(
-                runbook,
+    RunbookLoadRequest createRequest() {
+        return new RunbookLoadRequest(
+                directory.resolve("runbook.yml"),
                 List.of(directory.resolve("inventory.yml")),
                 extraVariables,
                 Optional.empty(),
                 Set.of(),
                 new InvocationEnvironment(directory, directory, "root").with(_ -> vaultPasswords));
-        return engine.plan(request, new PlanListener() {
+    }
+
+    /** Plans a runbook with the given sections, in which DIR stands for the test's directory. */
+    PlanResult plan(String sections) throws UsageException, IOException {
+        Files.writeString(
+                directory.resolve("runbook.yml"), "hosts: all\n" + sections.replace("DIR", directory.toString()));
+        return engine.plan(createRequest(), new PlanListener() {
             @Override
             public void onProblems(List<Problem> found) {
                 problems.addAll(found);

@@ -2,6 +2,7 @@ package dev.runbook.api.action;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Something that an action does, in terms that the engine understands. The engine derives its safeguards from effects.
@@ -43,6 +44,15 @@ public sealed interface Effect {
 
     /** Removes a path, whatever it contains. */
     record RemovesPath(String path) implements DiscardsContent {}
+
+    /**
+     * Writes into a directory and keeps its other entries. This effect narrows an {@link OverwritesPath} of the same
+     * action, and applies only if the path turns out to be a directory.
+     *
+     * @param name the file or directory that is written, or an empty string to write the paths of the source directly
+     * @param source the directory or archive on the host that has the paths which are written
+     */
+    record WritesIntoDirectory(String directory, String name, Optional<String> source) implements Effect {}
 
     record MovesPath(String path, String target) implements PathEffect {
         @Override

@@ -137,7 +137,10 @@ public sealed interface PathAction extends FileAction {
 
         @Override
         public List<Effect> effects() {
-            return List.of(new Effect.OverwritesPath(path));
+            return fileName.<List<Effect>>map(name -> List.of(
+                            new Effect.OverwritesPath(path),
+                            new Effect.WritesIntoDirectory(path, name, Optional.empty())))
+                    .orElseGet(() -> List.of(new Effect.OverwritesPath(path)));
         }
 
         @Override
@@ -211,7 +214,9 @@ public sealed interface PathAction extends FileAction {
 
         @Override
         public List<Effect> effects() {
-            return List.of(new Effect.OverwritesPath(path.endsWith("/") ? path + fileName : path));
+            return List.of(
+                    new Effect.OverwritesPath(path.endsWith("/") ? path + fileName : path),
+                    new Effect.WritesIntoDirectory(path, fileName, Optional.empty()));
         }
 
         @Override
@@ -260,7 +265,9 @@ public sealed interface PathAction extends FileAction {
             implements PathAction {
         @Override
         public List<Effect> effects() {
-            return List.of(new Effect.OverwritesPath(path));
+            return List.of(
+                    new Effect.OverwritesPath(path),
+                    new Effect.WritesIntoDirectory(path, fileName, Optional.of(source)));
         }
 
         /** Returns whether the source is a file that an earlier action puts into the run's directory. */
@@ -480,6 +487,11 @@ public sealed interface PathAction extends FileAction {
             String receipt,
             Duration deadline)
             implements PathAction {
+        @Override
+        public List<Effect> effects() {
+            return List.of(new Effect.ChangesPath(path), new Effect.WritesIntoDirectory(path, "", Optional.of(source)));
+        }
+
         public boolean hasStagedSource() {
             return source.startsWith(TransferAction.RUN_DIRECTORY_PREFIX);
         }

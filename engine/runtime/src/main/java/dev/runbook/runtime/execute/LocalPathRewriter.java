@@ -33,7 +33,8 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
                         new RunPlan(planned.plan().steps().stream()
                                 .map(this::rewriteLocalPaths)
                                 .toList()),
-                        planned.review());
+                        planned.review(),
+                        planned.missing());
             case RunEvent.StepIntended intended ->
                 new RunEvent.StepIntended(
                         intended.at(),

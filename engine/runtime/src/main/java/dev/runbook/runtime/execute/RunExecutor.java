@@ -60,6 +60,7 @@ public final class RunExecutor {
         this.interrupt = interrupt;
         this.claim = claim;
         this.locks = new RunLockManager(fleet, claim, hasRunEnded);
+        state.plan().ifPresent(locks::requireActions);
         interrupt.addListener(this::cancelInterruptibleActions);
     }
 
@@ -86,7 +87,7 @@ public final class RunExecutor {
      * Makes this executor refuse to lock, and therefore to change, a host that does not store the given plan. Call this
      * method for a run whose plan was read from a host and is not trusted.
      *
-     * @param sha256 see {@link RunOwnershipTransfer.StoredPlan#sha256}
+     * @param sha256 see {@link RunOwnershipTransfer#readStoredPlanDigest}
      */
     public void requireStoredPlan(String sha256) {
         locks.requireStoredPlan(sha256);
@@ -150,7 +151,7 @@ public final class RunExecutor {
                 Optional.of(claim.owner()));
         log.write(began);
         var planned = PlanJournalConverter.toJournalRecord(plan, clock.instant());
-        var text = RunOwnershipTransfer.StoredPlan.serialize(began, planned);
+        var text = RunOwnershipTransfer.splitPlan(fleet, began, planned);
         boolean queriesHosts = finalCheck.requiresHostQueries();
         var refused = locks.acquire(
                         ActionSequenceNumbers.computeMaxRecordsPerNode(planned.plan()),
@@ -213,7 +214,7 @@ public final class RunExecutor {
                                         ? List.of()
                                         : UnknownOutcomeAction.findAll(log.state(), nodeJournals),
                                 nodeJournals -> findRebootRequiringRollback(nodeJournals)
-                                        .map(this::runRollback)
+                                        .map(this::rollBackAfterPause)
                                         .orElseGet(() -> continueUnlessFileWasEdited(
                                                 () -> executeRemainingSteps(plan.get(), nodeJournals))));
             }
@@ -221,10 +222,26 @@ public final class RunExecutor {
     }
 
     private RunOutcome continueUnlessFileWasEdited(Supplier<RunOutcome> work) {
+        var edited = createEditedFileGuard().findEditedFiles(listAvailableHosts());
+        return edited.isEmpty() ? work.get() : new RunOutcome.NotStartedOutcome(edited);
+    }
+
+    private EditedFileGuard createEditedFileGuard() {
+        return new EditedFileGuard(fleet, claim, log, log.state().plan().orElseThrow());
+    }
+
+    private Set<String> listAvailableHosts() {
         var hosts = new LinkedHashSet<>(fleet.nodes().keySet());
         hosts.removeAll(locks.lockFailuresByHost().keySet());
-        var edited = new EditedFileGuard(fleet, claim, log, log.state().plan().orElseThrow()).findEditedFiles(hosts);
-        return edited.isEmpty() ? work.get() : new RunOutcome.NotStartedOutcome(edited);
+        return hosts;
+    }
+
+    /** Rolls back a run that an earlier process has left. If the run then pauses, its retry must know the edits. */
+    private RunOutcome rollBackAfterPause(StopCause cause) {
+        if (!endRequested && log.state().findLastCheckpoint().isPresent()) {
+            createEditedFileGuard().rememberEdits(listAvailableHosts());
+        }
+        return runRollback(cause);
     }
 
     /**
@@ -312,7 +329,7 @@ public final class RunExecutor {
     private RunOutcome lockAndRollBack(StopCause cause, List<UnknownOutcomeAction.UserDecision> decisions) {
         // A command with an unknown outcome is reported as unresolved unless the user has specified its outcome. All
         // other actions are rolled back.
-        return runWithLocks(HostReachabilityPolicy.ANY_HOST, decisions, _ -> List.of(), _ -> runRollback(cause));
+        return runWithLocks(HostReachabilityPolicy.ANY_HOST, decisions, _ -> List.of(), _ -> rollBackAfterPause(cause));
     }
 
     private enum HostReachabilityPolicy {

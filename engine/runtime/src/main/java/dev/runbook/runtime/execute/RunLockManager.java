@@ -2,6 +2,7 @@ package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.transport.NodeJournal;
 import dev.runbook.transport.NodeJournalEntry;
 import dev.runbook.transport.NodeLockRequest;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -28,6 +30,7 @@ final class RunLockManager {
     private final Map<String, RunOutcome.UnresolvedAction> unclaimedHosts = new ConcurrentSkipListMap<>();
     private final Set<String> locked = new ConcurrentSkipListSet<>();
     private volatile Optional<String> requiredPlanDigest = Optional.empty();
+    private volatile Predicate<String> lacksActions = _ -> false;
 
     RunLockManager(NodeSet fleet, NodeLockRequest claim) {
         this(fleet, claim, _ -> false);
@@ -52,6 +55,11 @@ final class RunLockManager {
     /** Locks only hosts whose stored plan has the given SHA-256 from now on. */
     void requireStoredPlan(String sha256) {
         requiredPlanDigest = Optional.of(sha256);
+    }
+
+    /** Treats a host as unavailable from now on if the plan lacks the content of its actions. */
+    void requireActions(RunPlan plan) {
+        lacksActions = plan::isWithheldFor;
     }
 
     /** Returns the hosts on which the run holds its lock, or may hold it because a host did not respond. */
@@ -88,12 +96,12 @@ final class RunLockManager {
      * Acquires the lock on every host. If a new run fails to acquire any lock, it releases the others.
      *
      * @param records the number of records that each host's journal must have room for
-     * @param text the metadata file to store on each host
+     * @param text returns the metadata file to store on a host
      */
-    LockAcquisitionResult acquire(int records, Optional<NodeLockRequest.RunMetadataFile> text) {
+    LockAcquisitionResult acquire(int records, Optional<Function<String, NodeLockRequest.RunMetadataFile>> text) {
         var rejected = new ArrayList<RunOutcome.UnresolvedAction>();
         var unavailable = runOnAllHosts(host -> {
-            var claimResult = lockHost(host, records, text);
+            var claimResult = lockHost(host, records, text.map(files -> files.apply(host)));
             synchronized (rejected) {
                 claimResult.ifPresent(rejected::add);
             }
@@ -104,8 +112,9 @@ final class RunLockManager {
         if (!result.allFailures().isEmpty() && claim.epoch() == 1) {
             // Clear the stored plan, because a run that never started must not be resumed from a host. If the plan
             // cannot be cleared on a host, that host also stays locked.
-            text.ifPresent(kept -> {
-                var _ = storeOnAllHosts(new NodeLockRequest.RunMetadataFile(kept.name(), ""));
+            text.ifPresent(files -> {
+                var _ = storeOnAllHosts(host ->
+                        new NodeLockRequest.RunMetadataFile(files.apply(host).name(), ""));
             });
             release();
         }
@@ -160,6 +169,16 @@ final class RunLockManager {
                         && !holder.run().equals(claim.run()))) {
             locked.remove(host);
         }
+        if (claimResult instanceof NodeLockResult.AcquiredLock && lacksActions.test(host)) {
+            throw fleet.node(host).hasPersistentLockAndJournal()
+                    ? new NodeUnreachableException(
+                            "only this host stores its actions, and they have not been read",
+                            "repeat this command with `--from-node " + host + " -i INVENTORY`. If the host has lost the"
+                                    + " files of the run, continue on the machine that started the run")
+                    : new NodeUnreachableException(
+                            "the actions on the controller can be read only while two hosts of the run are reachable",
+                            "bring another host back online, and repeat this command");
+        }
         return switch (claimResult) {
             case NodeLockResult.AcquiredLock _ -> Optional.empty();
             case NodeLockResult.EndedRun _ ->
@@ -193,8 +212,9 @@ final class RunLockManager {
     }
 
     /** Stores a metadata file for this run on every host, and returns the failures. */
-    List<RunOutcome.UnresolvedAction> storeOnAllHosts(NodeLockRequest.RunMetadataFile text) {
+    List<RunOutcome.UnresolvedAction> storeOnAllHosts(Function<String, NodeLockRequest.RunMetadataFile> files) {
         return runOnAllHosts(host -> {
+            var text = files.apply(host);
             fleet.node(host).writeRunFile(claim, text.name(), text.text());
             return Optional.empty();
         });

@@ -2,8 +2,9 @@ package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.OperationFailure;
-import dev.runbook.api.model.Sha256;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.runtime.journal.HostPlanFile;
+import dev.runbook.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunPlan;
@@ -19,6 +20,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -56,52 +60,65 @@ public final class RunOwnershipTransfer {
         }
     }
 
-    /**
-     * The start event and the plan of a run, as stored on each host.
-     *
-     * @param sha256 the hex SHA-256 of the stored file, which is the same on every host of the run
-     */
-    public record StoredPlan(RunEvent.RunBegan began, RunEvent.RunPlanned planned, String sha256) {
-        /** Serializes a plan for storage on the hosts. */
-        static NodeLockRequest.RunMetadataFile serialize(RunEvent.RunBegan began, RunEvent.RunPlanned planned) {
-            return new NodeLockRequest.RunMetadataFile(
-                    PLAN, StoredPlanCompression.compress(JournalFile.serializeEvent(List.of(began, planned))));
-        }
+    /** Returns the plan file for each host. The file is empty for a host that keeps no state between processes. */
+    static Function<String, NodeLockRequest.RunMetadataFile> splitPlan(
+            NodeSet fleet, RunEvent.RunBegan began, RunEvent.RunPlanned planned) {
+        var files = HostPlanFile.split(began, planned, listStoringHosts(fleet));
+        return host -> new NodeLockRequest.RunMetadataFile(
+                PLAN, files.getOrDefault(host, new HostPlanFile("")).text());
+    }
+
+    /** Returns the hosts that store a part of the plan. */
+    public static Set<String> listStoringHosts(NodeSet fleet) {
+        return fleet.nodes().keySet().stream()
+                .filter(host -> fleet.node(host).hasPersistentLockAndJournal())
+                .collect(Collectors.toSet());
     }
 
     /** Returns the hex SHA-256 of the plan that a host stores for a run, or empty if the host has no plan. */
     public static Optional<String> readStoredPlanDigest(NodeSet fleet, String host, String run)
             throws NodeUnreachableException {
-        return readStoredPlanText(fleet.node(host), run).map(Sha256::hashText);
+        return readPlanFile(fleet.node(host), run).map(file -> file.computeSha256(host));
     }
 
-    private static Optional<String> readStoredPlanText(Node node, String run) throws NodeUnreachableException {
+    private static Optional<HostPlanFile> readPlanFile(Node node, String run) throws NodeUnreachableException {
         // The stored plan is empty if the run failed to acquire its locks.
-        return node.readRunFile(run, PLAN).filter(kept -> !kept.isEmpty());
+        return node.readRunFile(run, PLAN).filter(kept -> !kept.isEmpty()).map(HostPlanFile::new);
     }
 
     /**
-     * Reads a run's start event and plan from a host. Returns empty if the host has no stored plan, in which case no
-     * action was executed there.
+     * Reads a run's start event and plan from a host. The plan has the content of only that host's actions. Returns
+     * empty if the host has no stored plan, in which case no action was executed there.
      *
      * @throws IOException if the stored plan is corrupt
      */
     public static Optional<StoredPlan> readStoredPlan(Node node, String run)
             throws NodeUnreachableException, IOException {
-        var text = readStoredPlanText(node, run);
-        if (text.isEmpty()) {
+        return joinPlanFiles(readPlanFile(node, run).stream().toList(), run);
+    }
+
+    /**
+     * Reads each part of a plan from its own host. Leaves out the hosts that are unreachable or store another plan, and
+     * returns empty if no host remains.
+     *
+     * @throws IOException if the stored plan is corrupt
+     */
+    public static Optional<StoredPlan> collectStoredPlan(NodeSet fleet, String run, String sha256) throws IOException {
+        var files = readPlanFiles(fleet, run);
+        files.entrySet()
+                .removeIf(file -> !file.getValue().computeSha256(file.getKey()).equals(sha256));
+        return joinPlanFiles(List.copyOf(files.values()), run);
+    }
+
+    private static Optional<StoredPlan> joinPlanFiles(List<HostPlanFile> files, String run) throws IOException {
+        if (files.isEmpty()) {
             return Optional.empty();
         }
-        var events = JournalFile.parseEvents(StoredPlanCompression.decompress(text.get()));
-        if (events.size() == 2
-                && events.getFirst() instanceof RunEvent.RunBegan began
-                && events.getLast() instanceof RunEvent.RunPlanned planned) {
-            if (!began.run().equals(run)) {
-                throw new IOException("the plan file on the host belongs to another run");
-            }
-            return Optional.of(new StoredPlan(began, planned, Sha256.hashText(text.get())));
+        var stored = HostPlanFile.join(files);
+        if (!stored.began().run().equals(run)) {
+            throw new IOException("the plan file on the host belongs to another run");
         }
-        throw new IOException("the plan file on the host does not contain both a run start record and a plan");
+        return Optional.of(stored);
     }
 
     /**
@@ -243,16 +260,22 @@ public final class RunOwnershipTransfer {
     /** Returns the SHA-256 of the stored plan for each reachable host that has a plan. */
     private static Map<String, String> readPlanDigests(NodeSet fleet, String run) {
         var digests = new LinkedHashMap<String, String>();
+        readPlanFiles(fleet, run).forEach((host, file) -> digests.put(host, file.computeSha256(host)));
+        return digests;
+    }
+
+    private static Map<String, HostPlanFile> readPlanFiles(NodeSet fleet, String run) {
+        var files = new LinkedHashMap<String, HostPlanFile>();
         NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
                     try {
-                        return readStoredPlanDigest(fleet, host, run);
+                        return readPlanFile(fleet.node(host), run);
                     } catch (NodeUnreachableException e) {
                         // The attempt to lock this host reports the same error.
-                        return Optional.<String>empty();
+                        return Optional.<HostPlanFile>empty();
                     }
                 })
-                .forEach((host, digest) -> digest.ifPresent(found -> digests.put(host, found)));
-        return digests;
+                .forEach((host, file) -> file.ifPresent(found -> files.put(host, found)));
+        return files;
     }
 
     private static RunOutcome.UnresolvedAction createTamperingFailure(String host, String reason) {

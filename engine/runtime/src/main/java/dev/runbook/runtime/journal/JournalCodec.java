@@ -2,8 +2,10 @@ package dev.runbook.runtime.journal;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.model.StoredNames;
 import dev.runbook.formats.json.JsonErrorFormatter;
 import dev.runbook.formats.json.JsonRecordMapper;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -21,6 +23,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class JournalCodec {
     private static final JsonMapper MAPPER = JsonRecordMapper.createMapper();
+
+    static {
+        StoredNames.register(WithheldAction.class);
+    }
 
     private JournalCodec() {}
 
@@ -53,6 +59,22 @@ public final class JournalCodec {
 
     static String encodeRecord(RunEvent event) {
         return withChecksum(MAPPER.writeValueAsString(event));
+    }
+
+    /** Returns a section of a {@link HostPlanFile} as one line of JSON. */
+    static String encodeValue(Object value) {
+        return MAPPER.writeValueAsString(value);
+    }
+
+    static <T> T decodeValue(String json, Class<T> type) throws IOException {
+        try {
+            return Optional.ofNullable(MAPPER.readValue(json, type))
+                    .orElseThrow(() -> new IOException("a section of the plan file is empty"));
+        } catch (InvalidTypeIdException e) {
+            throw UnsupportedJournalException.forUnknownRecord(2, "unknown kind " + e.getTypeId());
+        } catch (JacksonException e) {
+            throw new IOException("the plan file is corrupt: " + JsonErrorFormatter.formatErrorMessage(e), e);
+        }
     }
 
     static String withChecksum(String json) {

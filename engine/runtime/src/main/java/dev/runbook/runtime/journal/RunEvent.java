@@ -59,6 +59,10 @@ public sealed interface RunEvent {
         public RunBegan {
             hosts = List.copyOf(hosts);
         }
+
+        public RunBegan withCall(RunInvocation other) {
+            return new RunBegan(at, format, run, runbook, hosts, epoch, other, controller);
+        }
     }
 
     /**
@@ -137,9 +141,31 @@ public sealed interface RunEvent {
         }
     }
 
-    /** Records the complete plan, so that another process can resume the run. */
+    /**
+     * Records the plan, so that another process can resume the run.
+     *
+     * @param missing present if the plan was read from the hosts, and some of them did not provide their parts
+     */
     @StoredName("run.planned")
-    record RunPlanned(Instant at, RunPlan plan, Optional<PlanReview> review) implements RunEvent {}
+    record RunPlanned(Instant at, RunPlan plan, Optional<PlanReview> review, Optional<MissingPlanParts> missing)
+            implements RunEvent {
+        public RunPlanned(Instant at, RunPlan plan, Optional<PlanReview> review) {
+            this(at, plan, review, Optional.empty());
+        }
+    }
+
+    /**
+     * The parts of a plan that a takeover could not read.
+     *
+     * @param planSha256 identifies the plan, see {@link HostPlanFile#computeSha256}
+     * @param hosts the hosts whose actions are {@link WithheldAction}s
+     * @param controller whether the inputs, the {@code finally} section and the actions on the controller are missing
+     */
+    record MissingPlanParts(String planSha256, List<String> hosts, boolean controller) {
+        public MissingPlanParts {
+            hosts = List.copyOf(hosts);
+        }
+    }
 
     /**
      * The file diffs and one-line warnings that were shown to the user together with the plan. They are used only in

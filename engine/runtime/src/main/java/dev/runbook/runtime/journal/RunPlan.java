@@ -18,6 +18,11 @@ public record RunPlan(List<Step> steps) {
         steps = List.copyOf(steps);
     }
 
+    /** Returns whether the plan lacks the content of a host's actions. */
+    public boolean isWithheldFor(String host) {
+        return steps.stream().flatMap(step -> step.actionsOn(host).stream()).anyMatch(WithheldAction::isWithheld);
+    }
+
     /**
      * A step and its actions on each host.
      *

@@ -189,9 +189,11 @@ final class FailureScenarioExecution {
         var fleet = createNodeSet();
         var host = plan.hosts().getLast();
         try {
-            var beginning = RunOwnershipTransfer.readStoredPlan(
-                            fleet.node(host), plan.run().id())
+            var run = plan.run().id();
+            var sha256 = RunOwnershipTransfer.readStoredPlanDigest(fleet, host, run)
                     .orElseThrow(() -> new IllegalStateException("no stored plan found on " + host));
+            var beginning =
+                    RunOwnershipTransfer.collectStoredPlan(fleet, run, sha256).orElseThrow();
             switch (RunOwnershipTransfer.takeOver(fleet, beginning, "prove", clock)) {
                 case RunOwnershipTransfer.TakeoverResult.SuccessfulTakeover taken -> {
                     records.clear();

@@ -203,6 +203,41 @@ class EtcdRecoveryTest implements RecoveryListener {
     }
 
     @Test
+    void rollsBackRestoreOnHostThatWasDownDuringTakeover() throws Exception {
+        var plan = planRestore();
+        var run = applyUntil("start-etcd", plan);
+        var other = new Engine(RunStore.forDirectory(directory.resolve("other")), this::open, engine.clock());
+        var down = (SimulatedNode) plan.fleet().node("cp3");
+
+        down.setReachable(false);
+        assertThat(rollBack(other, plan.fleet(), run, Optional.of("cp1")))
+                .isInstanceOfSatisfying(
+                        RunOutcome.ManualInterventionOutcome.class,
+                        stuck -> assertThat(stuck.unresolvedActions())
+                                .extracting(RunOutcome.UnresolvedAction::host)
+                                .containsExactly("cp3"));
+        down.setReachable(true);
+
+        assertThat(rollBack(other, plan.fleet(), run, Optional.empty()))
+                .isInstanceOf(RunOutcome.RolledBackOutcome.class);
+    }
+
+    private RunOutcome rollBack(Engine other, NodeSet fleet, String run, Optional<String> host) throws Exception {
+        var inventories = createRequest("restore");
+        var request = new RecoveryRequest(
+                RecoveryRequest.Purpose.ROLLBACK,
+                run,
+                inventories,
+                Secrets.NONE,
+                host,
+                Optional.empty(),
+                false,
+                List.of());
+        var taken = ((TakeoverResult.AvailableRun) other.takeOver(request, this)).run();
+        return other.rollBack(taken, fleet, List.of(), _ -> {}).outcome();
+    }
+
+    @Test
     void treatsManifestsOfRemovedMemberAsOnlyCopy() throws Exception {
         assertThat(apply(plan("remove-member", "member=cp3")).holdsOnlyCopy()).isTrue();
     }

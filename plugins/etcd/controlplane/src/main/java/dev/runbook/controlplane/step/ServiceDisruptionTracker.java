@@ -100,6 +100,7 @@ public record ServiceDisruptionTracker(
                 case Effect.StopsContainer(var name) -> recordServiceStopIfAffected(name.equals(service.component()));
                 case Effect.RebootsHost _ -> recordInterruptionIfAffected(true);
                 case Effect.PathEffect _,
+                        Effect.WritesIntoDirectory _,
                         Effect.ReadsControllerFile _,
                         Effect.ReloadsUnitFiles _,
                         Effect.UsesControllerCredentials _ -> {}

@@ -124,8 +124,10 @@ final class MemoryFleet {
     RunOwnershipTransfer.TakeoverResult takeOver(String host) {
         var fleet = new NodeSet(new LinkedHashMap<String, Node>(nodes));
         try {
+            var sha256 =
+                    RunOwnershipTransfer.readStoredPlanDigest(fleet, host, RUN).orElseThrow();
             var storedPlan =
-                    RunOwnershipTransfer.readStoredPlan(fleet.node(host), RUN).orElseThrow();
+                    RunOwnershipTransfer.collectStoredPlan(fleet, RUN, sha256).orElseThrow();
             return RunOwnershipTransfer.takeOver(fleet, storedPlan, "you@there", Clock.offset(CLOCK, TAKEOVER_DELAY));
         } catch (NodeUnreachableException | IOException e) {
             throw new AssertionError("no plan on " + host, e);

@@ -1,4 +1,4 @@
-package dev.runbook.runtime.execute;
+package dev.runbook.runtime.journal;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -10,8 +10,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Compresses a large plan for storage on the hosts. Every host stores the actions of all hosts, so the total grows with
- * the square of their number, and most of it is repetition. A small plan stays readable.
+ * Compresses a large plan for storage on the hosts. Every host stores the outline for all hosts, so the total grows
+ * with the square of their number, and most of it is repetition. A small plan stays readable.
  */
 final class StoredPlanCompression {
     private static final String HEADER = "gzip+base64\n";

@@ -1,0 +1,47 @@
+# The queries of EditedFileGuard. All items of their output end with a NUL byte.
+
+# Prints how the last changing action of a run stands: ended, running, or unknown if it was killed without a result.
+# Then prints the paths that have changed since that action ended, or since it began if it has not ended. The paths are
+# relative to the given path, which is itself printed as an empty name.
+# shellcheck disable=SC2154 # rb_root belongs to the engine's library
+edits_list_changes() { # run path file|tree|linked-tree
+    edits_verdict=$rb_root/runs/$1/verdict
+    read -r _ edits_result _ <"$edits_verdict"
+    if [ "$edits_result" != begun ]; then
+        printf 'ended\000'
+    elif rb_find_leftover "$rb_root/runs/$1"; then
+        printf 'running\000'
+    else
+        printf 'unknown\000'
+    fi
+    case $3 in
+        file) find -H "$2" -maxdepth 0 -cnewer "$edits_verdict" -printf '\0' ;;
+        tree) if [ -d "$2" ] || [ -L "$2" ]; then edits_search_tree -P "$2"; fi ;;
+        *) if [ -e "$2" ]; then edits_search_tree -H "$2"; fi ;;
+    esac
+}
+
+# Unlike the modification time, the change time also reveals a file that was moved into place or copied with its times.
+# A directory counts only if it was moved or got other attributes, and not for its entries.
+edits_search_tree() { # link-option path
+    find "$1" "$2" -ignore_readdir_race \
+        -type d \( -name '.runbook-*' -o -samefile "$rb_root" -o -path /proc -o -path /sys -o -path /dev \
+        -o ! -readable -o ! -executable \) -prune -o \
+        \( -type f -o -type l -o -type d ! -newer "$edits_verdict" ! -samefile "$2" \) \
+        -cnewer "$edits_verdict" -printf '%P\0'
+}
+
+# Prints the paths in a directory or an archive. Fails if they cannot be listed completely.
+edits_list_members() { # source
+    if [ -d "$1" ]; then
+        find -H "$1" -mindepth 1 -printf '%P\0'
+        return
+    fi
+    [ -f "$1" ]
+    unset TAR_OPTIONS UNZIP UNZIPOPT ZIPINFO ZIPINFOOPT
+    case $(od -A n -N 4 -t x1 "$1") in
+        *'50 4b 0'[357]' 0'[468]) edits_names=$(LC_ALL=C.UTF-8 unzip -Z1 /dev/stdin <"$1") ;;
+        *) edits_names=$(tar -t -f "$1" --quoting-style=literal) ;;
+    esac
+    printf '%s\n' "$edits_names" | tr '\n' '\000'
+}
