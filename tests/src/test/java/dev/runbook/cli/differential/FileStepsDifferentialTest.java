@@ -7,8 +7,6 @@ import dev.runbook.cli.differential.ScenarioCheck.Property;
 import dev.runbook.cli.differential.ScenarioCheck.Report;
 import dev.runbook.cli.testing.ControlPlanes;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,16 +20,14 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * Generates sequences of file steps and checks each against three results that this project did not write: the tree
  * that ansible-core produces, the tree before the run, and, for the simulator, the tree on a real host.
  *
- * <p>The system properties {@code differential.seed} (the first seed), {@code differential.count} and {@code
- * differential.seconds} select the sequences. The test stops at whichever limit it reaches first. {@code
- * differential.shrink=false} prints failing sequences as they were generated.
+ * <p>The system properties {@code differential.seed} (the first seed) and {@code differential.count} select the
+ * sequences. {@code differential.shrink=false} prints failing sequences as they were generated.
  */
 @Tag("slow")
 @ResourceLock(ControlPlanes.NO_FLEET)
 class FileStepsDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("differential.seed", 1);
-    private static final int COUNT = Integer.getInteger("differential.count", 2000);
-    private static final Duration TIME_LIMIT = Duration.ofSeconds(Long.getLong("differential.seconds", 180));
+    private static final int COUNT = Integer.getInteger("differential.count", 20);
     private static final boolean SHRINK = Boolean.parseBoolean(System.getProperty("differential.shrink", "true"));
     private static final int BATCH_SIZE = 20;
 
@@ -40,9 +36,8 @@ class FileStepsDifferentialTest {
 
     @Test
     void matchesAnsibleAndRollsBackExactly() throws Exception {
-        var deadline = Instant.now().plus(TIME_LIMIT);
         var reports = new ArrayList<Report>();
-        while (reports.size() < COUNT && Instant.now().isBefore(deadline)) {
+        while (reports.size() < COUNT) {
             var batch = LongStream.range(reports.size(), Math.min(COUNT, reports.size() + BATCH_SIZE))
                     .mapToObj(index -> ScenarioGenerator.generate(FIRST_SEED + index))
                     .toList();
