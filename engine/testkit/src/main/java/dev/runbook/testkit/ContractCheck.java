@@ -120,8 +120,14 @@ final class ContractCheck {
             checkRollback(new Fault(Fault.Kind.FAILURE_BEFORE, position));
             checkRollback(new Fault(Fault.Kind.FAILURE_AFTER_REPETITION, position));
             checkRollback(new Fault(Fault.Kind.CRASH_AFTER, position));
+            if (position == actions - 1 && contract.change != Change.NEVER) {
+                checkApplyAfterRollback(after);
+            }
             checkResume(new Fault(Fault.Kind.CRASH_BEFORE, position), after);
             checkResume(new Fault(Fault.Kind.CRASH_AFTER, position), after);
+        }
+        if (actions > 0 && contract.change != Change.NEVER && contract.remote.isEmpty()) {
+            checkServiceData(new Fault(Fault.Kind.CRASH_AFTER, (int) actions - 1));
         }
         checkSecrets();
         reset();
@@ -183,6 +189,44 @@ final class ContractCheck {
         requireEqual("the rollback after " + fault + " must restore the host", before, describeHost());
     }
 
+    /** Finds state that a rollback has left where the contract does not look, and that misleads the next run. */
+    private void checkApplyAfterRollback(Map<String, String> expected) throws Exception {
+        var engine = createEngine(real.connector());
+        try (var prepared = plan(engine, real.inventory())) {
+            requireSuccess("a run after a rollback", engine.apply(prepared, listener));
+        }
+        requireEqual("a run after a rollback must have the result of the first run", expected, describeHost());
+    }
+
+    private void checkServiceData(Fault crash) throws Exception {
+        reset();
+        var before = directory.readFiles();
+        var prepared = planWithFault(crash);
+        require(applyUntilCrash(prepared, crash).isEmpty(), "every run must have the actions of the first run");
+        var written = directory.readFiles();
+        // A rollback deletes the files with secrets on purpose.
+        written.entrySet()
+                .removeIf(file -> file.getValue().equals(before.get(file.getKey()))
+                        || contract.secrets.values().stream().anyMatch(file.getValue()::contains));
+        var data = ServiceData.writeInto(directory.root(), path -> written.containsKey(path.toString()));
+        var outcome = recover(prepared, RecoveryRequest.Purpose.ROLLBACK).outcome();
+        require(
+                outcome instanceof RunOutcome.RolledBackOutcome,
+                "the rollback after a service has written data must succeed: " + outcome);
+        var notes = new StringBuilder();
+        for (var event : events) {
+            if (event instanceof RunEvent.UndoEnded ended
+                    && ended.result() instanceof ActionResult.SuccessResult success) {
+                success.note().ifPresent(note -> notes.append(note).append('\n'));
+            }
+        }
+        for (var each : data) {
+            require(
+                    each.isUsable(directory.root()) || each.isRetainedAccordingTo(notes.toString()),
+                    "a rollback must leave the data of a service usable, or print its new location: " + each.file());
+        }
+    }
+
     private void checkResume(Fault fault, Map<String, String> expected) throws Exception {
         reset();
         var result = applyAndRecover(fault, RecoveryRequest.Purpose.RESUME);
@@ -192,14 +236,25 @@ final class ContractCheck {
 
     /** Applies the steps with a fault. After a crash, a new engine continues from the journal. */
     private RunResult applyAndRecover(Fault fault, RecoveryRequest.Purpose purpose) throws UsageException, IOException {
+        var prepared = planWithFault(fault);
+        var result = applyUntilCrash(prepared, fault);
+        return result.isPresent() ? result.get() : recover(prepared, purpose);
+    }
+
+    private PlanResult.PreparedPlan planWithFault(Fault fault) throws UsageException {
         var faulty = createEngine(hosts -> {
             var nodes = new LinkedHashMap<>(real.connector().open(hosts).nodes());
             nodes.replaceAll((_, node) -> fault.injectInto(node));
             return new NodeSet(nodes);
         });
-        var prepared = plan(faulty, real.inventory());
+        return plan(faulty, real.inventory());
+    }
+
+    /** Applies a plan over the plan's own connections. Returns empty if the fault has crashed the controller. */
+    private Optional<RunResult> applyUntilCrash(PlanResult.PreparedPlan prepared, Fault fault)
+            throws UsageException, IOException {
         try (prepared) {
-            return faulty.apply(prepared, listener);
+            return Optional.of(createEngine(real.connector()).apply(prepared, listener));
         } catch (IllegalStateException e) {
             if (e.getCause() instanceof AssertionError violation) {
                 throw violation;
@@ -207,7 +262,12 @@ final class ContractCheck {
             if (!fault.hasCrashedController()) {
                 throw e;
             }
+            return Optional.empty();
         }
+    }
+
+    private RunResult recover(PlanResult.PreparedPlan prepared, RecoveryRequest.Purpose purpose)
+            throws UsageException, IOException {
         var engine = createEngine(real.connector());
         var inventory = createRequest(real.inventory()).withValues(List.of());
         var request = new RecoveryRequest(

@@ -22,6 +22,9 @@ import java.util.TreeMap;
  *   <li>Planning changes nothing, and every action and undo action can be read back from a journal.
  *   <li>The first run changes something, and a second run changes nothing and reports no change.
  *   <li>After a failure or a crash at each action, a rollback restores the host.
+ *   <li>Applying the steps again after a rollback has the result of the first run.
+ *   <li>A service can still use the data that it wrote before the rollback, or the rollback prints the new location of
+ *       that data. The service adds a file to each directory, and a line to each file that the steps wrote.
  *   <li>After a crash at each action, a resumed run has the result of an uninterrupted one.
  *   <li>The simulated host has the same result as the real host, and {@code prove} finds no violation.
  * </ul>

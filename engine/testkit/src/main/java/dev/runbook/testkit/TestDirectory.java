@@ -65,7 +65,7 @@ record TestDirectory(Path root, Map<String, String> initialFiles) {
         }
     }
 
-    private static List<Path> listTree(Path directory) throws IOException {
+    static List<Path> listTree(Path directory) throws IOException {
         try (var paths = Files.walk(directory)) {
             return paths.toList();
         }

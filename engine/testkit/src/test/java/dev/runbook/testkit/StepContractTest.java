@@ -40,6 +40,10 @@ class StepContractTest {
         OVERWRITES_RECORD,
         LEAVES_BACKUP,
         UNDO_CHANGES_MODE,
+        UNDO_MISLEADS_NEXT_RUN,
+        UNDO_DROPS_DATA,
+        UNDO_HIDES_DATA,
+        UNDO_LOCKS_DATA,
         WRONG_SIMULATION,
         WRONG_SIMULATED_UNDO
     }
@@ -51,17 +55,21 @@ class StepContractTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        writes-while-planning | planning must change nothing
-        unlisted-action       | note.unlisted is missing in Plugin.storedTypes()
-        does-nothing          | the first run must change
-        always-reports-change | a second run must report that "write the note" is already done
-        undo-needs-record     | before any effect of "write the note" must succeed
-        fails-when-repeated   | must succeed when it is repeated
-        overwrites-record     | note content: expected <old>, but found <new>
-        leaves-backup         | note.bak content: expected <absent>
-        undo-changes-mode     | but found <mode 100700
-        wrong-simulation      | the simulated host must end with the files of the real host
-        wrong-simulated-undo  | `prove` must find no violation
+        writes-while-planning  | planning must change nothing
+        unlisted-action        | note.unlisted is missing in Plugin.storedTypes()
+        does-nothing           | the first run must change
+        always-reports-change  | a second run must report that "write the note" is already done
+        undo-needs-record      | before any effect of "write the note" must succeed
+        fails-when-repeated    | must succeed when it is repeated
+        overwrites-record      | note content: expected <old>, but found <new>
+        leaves-backup          | note.bak content: expected <absent>
+        undo-changes-mode      | but found <mode 100700
+        undo-misleads-next-run | a run after a rollback must have the result of the first run
+        undo-drops-data        | must leave the data of a service usable
+        undo-hides-data        | must leave the data of a service usable
+        undo-locks-data        | must leave the data of a service usable
+        wrong-simulation       | the simulated host must end with the files of the real host
+        wrong-simulated-undo   | `prove` must find no violation
         """)
     void namesTheBrokenRule(String defect, String message) {
         assertThatThrownBy(createContract(defect)::verify)
