@@ -1,0 +1,272 @@
+package dev.runbook.cli.differential;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.Problem;
+import dev.runbook.cli.differential.NeighbourOracle.Property;
+import dev.runbook.cli.differential.NeighbourScenarioGenerator.Setting;
+import dev.runbook.cli.differential.Scenario.Step;
+import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.runner.CleanupPlan;
+import dev.runbook.runner.Engine;
+import dev.runbook.runner.HostConnector;
+import dev.runbook.runner.PlanResult;
+import dev.runbook.runner.RunListener;
+import dev.runbook.runner.UsageException;
+import dev.runbook.runtime.execute.RunOutcome;
+import dev.runbook.runtime.journal.RunEvent;
+import dev.runbook.runtime.plan.Plan;
+import dev.runbook.transport.ActionBatch;
+import dev.runbook.transport.ActionListener;
+import dev.runbook.transport.BatchResult;
+import dev.runbook.transport.Node;
+import dev.runbook.transport.NodeSet;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+/** Applies one scenario, rolls it back and cleans up, and lets the neighbours move before each action. */
+final class NeighbourCheck implements RunListener {
+    static final Step FAILING_STEP =
+            Step.of("command", "argv", List.of("false")).with("read_only", true);
+
+    /** What happened in a sequence. The test requires minimum counts, so that it cannot pass without doing anything. */
+    enum Observation {
+        NO_NEIGHBOUR_ACTED,
+        PLAN_REFUSED,
+        STEP_FAILED,
+        FILE_STEP_CHANGED_HOST,
+        ARCHIVE_STEP_CHANGED_HOST,
+        PACKAGE_STEP_CHANGED_HOST,
+        ACCOUNT_STEP_CHANGED_HOST,
+        ROLLED_BACK_AFTER_LATER_MOVE,
+        RETAINED_VERSION_OF_OTHERS,
+        ROLLBACK_STOPPED
+    }
+
+    /** @param history the scenario, and then the moves, actions and messages in their order */
+    record Report(long seed, Set<Observation> observations, Map<Property, List<String>> violations, String history) {}
+
+    private final IsolatedHost host;
+    private final List<Step> steps;
+    private final SplittableRandom random;
+    private final Neighbours neighbours;
+    private final NeighbourOracle oracle;
+
+    /** The probability in percent of each further move before an action. */
+    private final int activity;
+
+    private final Set<Observation> observations = EnumSet.noneOf(Observation.class);
+    private final List<String> changedPaths = new ArrayList<>();
+    private final StringBuffer history = new StringBuffer();
+    private final StringBuffer output = new StringBuffer();
+    private Optional<Plan> plan = Optional.empty();
+    private int stepIndex;
+    private boolean hasMovedAfterChange;
+    private volatile boolean isRollingBack;
+
+    private NeighbourCheck(IsolatedHost host, Setting setting) {
+        this.host = host;
+        steps = new ArrayList<>(setting.scenario().steps());
+        steps.add(FAILING_STEP);
+        random = new SplittableRandom(~setting.scenario().seed());
+        neighbours = new Neighbours(setting, random);
+        oracle = new NeighbourOracle(host.readFiles());
+        activity = List.of(0, 15, 15, 25, 25, 25, 40, 40).get(random.nextInt(8));
+        history.append(setting.scenario());
+        setting.setUp().lines().forEach(line -> log("initially", line));
+    }
+
+    static Report check(Path image, long seed) throws IOException, UsageException {
+        var setting = NeighbourScenarioGenerator.generate(seed);
+        try (var host = new IsolatedHost(image)) {
+            host.run(setting.setUp() + setting.scenario().toSetupScript());
+            var check = new NeighbourCheck(host, setting);
+            try {
+                check.run();
+            } catch (RuntimeException | AssertionError e) {
+                throw new AssertionError("the sequence could not be completed:\n" + check.history, e);
+            }
+            return new Report(seed, check.observations, check.oracle.violations(), check.history.toString());
+        }
+    }
+
+    private void run() throws IOException, UsageException {
+        var engine = host.createEngine(this::interleaveMoves);
+        var request = host.writeRunbook(steps);
+        letNeighboursMove(activity);
+        var problems = new ArrayList<Problem>();
+        var planned = engine.plan(request, problems::addAll);
+        Optional<RunOutcome> outcome = Optional.empty();
+        if (planned instanceof PlanResult.PreparedPlan prepared) {
+            try (prepared) {
+                plan = Optional.of(prepared.plan());
+                outcome = Optional.of(engine.apply(prepared, this).outcome());
+            }
+        } else {
+            observations.add(Observation.PLAN_REFUSED);
+            log("refused", RealHost.refusedBecauseOf(problems).toString());
+        }
+        oracle.observeUndo(host.readFiles());
+        if (!oracle.hasNeighbourActed()) {
+            observations.add(Observation.NO_NEIGHBOUR_ACTED);
+        }
+        switch (outcome.orElse(null)) {
+            case null -> oracle.observeCompletedRollback(host.readFilesWithRuns(), "");
+            case RunOutcome.RolledBackOutcome rolledBack -> {
+                rolledBack.remainingChanges().forEach(this::onNotice);
+                if (hasMovedAfterChange) {
+                    observations.add(Observation.ROLLED_BACK_AFTER_LATER_MOVE);
+                }
+                oracle.observeCompletedRollback(host.readFilesWithRuns(), output.toString());
+                cleanUp(engine, request);
+            }
+            case RunOutcome.ManualInterventionOutcome _ -> {
+                observations.add(Observation.ROLLBACK_STOPPED);
+                oracle.observeStoppedRollback(host.readFilesWithRuns());
+            }
+            default -> throw new AssertionError("the run ended with " + outcome);
+        }
+    }
+
+    /** Does the work of {@code runbook runs clean --keep 0}. */
+    private void cleanUp(Engine engine, RunbookLoadRequest request) throws IOException, UsageException {
+        letNeighboursMove(activity);
+        var selection = new CleanupPlan.Selection(List.of(), Optional.empty(), 0);
+        try (var cleanup = engine.planCleanup(selection, request, _ -> {}).orElseThrow()) {
+            engine.cleanUp(cleanup, _ -> {})
+                    .forEach(result -> log("cleanup", result.status().toString()));
+        }
+        oracle.observeUndo(host.readFiles());
+        oracle.requireTexts(host.readFilesWithRuns(), "the cleanup");
+    }
+
+    private HostConnector interleaveMoves(HostConnector connector) {
+        return hosts -> {
+            var nodes = new LinkedHashMap<>(connector.open(hosts).nodes());
+            nodes.replaceAll((_, node) -> interleaveMoves(node));
+            return new NodeSet(nodes);
+        };
+    }
+
+    private Node interleaveMoves(Node node) {
+        return (Node) Proxy.newProxyInstance(
+                Node.class.getClassLoader(), new Class<?>[] {Node.class}, (_, method, arguments) -> {
+                    if (method.getName().equals("execute")) {
+                        return executeOneByOne(node, (ActionBatch) arguments[0], (ActionListener) arguments[1]);
+                    }
+                    try {
+                        return method.invoke(node, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw Objects.requireNonNullElse(e.getCause(), e);
+                    }
+                });
+    }
+
+    private BatchResult executeOneByOne(Node node, ActionBatch batch, ActionListener listener) {
+        var results = new ArrayList<ActionResult>();
+        for (int index = 0;
+                index < batch.actions().size() && results.stream().allMatch(ActionResult::succeeded);
+                index++) {
+            var action = batch.actions().get(index);
+            boolean isUndo = isRollingBack;
+            stepIndex = findStep(action).orElse(stepIndex);
+            // Most moves come just before the rollback, where they meet the results of all steps.
+            letNeighboursMove(!isUndo && stepIndex == steps.size() - 1 && activity > 0 ? 50 + activity / 2 : activity);
+            var single =
+                    new ActionBatch(batch.run(), batch.epoch(), batch.numbers().get(index), List.of(action));
+            var result = node.execute(single, (_, _) -> {}).results().getFirst();
+            log(isUndo ? "undo" : "action", action.describe());
+            observe(isUndo, result);
+            results.add(result);
+            listener.onFinished(index, result);
+        }
+        return new BatchResult(results);
+    }
+
+    private Optional<Integer> findStep(Action action) {
+        var planned = plan.orElseThrow().steps();
+        return IntStream.range(stepIndex, planned.size())
+                .filter(index -> planned.get(index).actionsOn("host").contains(action))
+                .boxed()
+                .findFirst();
+    }
+
+    private void observe(boolean isUndo, ActionResult result) {
+        result.findFailure().map(OperationFailure::summary).ifPresent(summary -> log("  failed", summary));
+        result.findFailure()
+                .map(failure -> failure.stderr().strip())
+                .filter(text -> !text.isEmpty())
+                .ifPresent(text -> log("  stderr", text));
+        if (result instanceof ActionResult.SuccessResult success
+                && success.note().isPresent()) {
+            onNotice(success.note().get());
+            if (isUndo) {
+                observations.add(Observation.RETAINED_VERSION_OF_OTHERS);
+            }
+        }
+        if (isUndo) {
+            oracle.observeUndo(host.readFiles());
+            return;
+        }
+        var step = steps.get(stepIndex);
+        var changed = oracle.observeAction(step, host.readFiles());
+        changedPaths.addAll(changed);
+        if (!result.succeeded() && !step.equals(FAILING_STEP)) {
+            observations.add(Observation.STEP_FAILED);
+        }
+        if (!changed.stream().allMatch(HostFiles::belongsToRun)) {
+            observations.add(
+                    switch (step.type()) {
+                        case "unarchive" -> Observation.ARCHIVE_STEP_CHANGED_HOST;
+                        case "package" -> Observation.PACKAGE_STEP_CHANGED_HOST;
+                        case "user", "group" -> Observation.ACCOUNT_STEP_CHANGED_HOST;
+                        default -> Observation.FILE_STEP_CHANGED_HOST;
+                    });
+        }
+    }
+
+    private void letNeighboursMove(int percent) {
+        while (random.nextInt(100) < percent) {
+            var preferred = new ArrayList<>(changedPaths);
+            steps.forEach(step -> preferred.addAll(NamedPaths.listDestinations(step, oracle.current())));
+            neighbours.chooseMove(oracle.current(), preferred).ifPresent(move -> {
+                // The kernel decides what the account may do.
+                boolean succeeded = host.tryAs(move.account(), move.script()).status() == 0;
+                if (oracle.observeMove(host.readFiles(), move.edit().filter(_ -> succeeded))) {
+                    hasMovedAfterChange |= !changedPaths.stream().allMatch(HostFiles::belongsToRun);
+                    log(move.account() + "$", move.script() + (succeeded ? "" : " # failed in part"));
+                }
+            });
+        }
+    }
+
+    @Override
+    public void accept(RunEvent event) {
+        if (event instanceof RunEvent.RollbackBegan) {
+            isRollingBack = true;
+        }
+    }
+
+    @Override
+    public void onNotice(String text) {
+        output.append(text).append('\n');
+        log("  output", text);
+    }
+
+    private void log(String author, String text) {
+        history.append("# %-10s %s\n".formatted(author, text.replace("\n", "\n#            ")));
+    }
+}
