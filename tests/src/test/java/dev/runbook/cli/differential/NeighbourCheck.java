@@ -39,7 +39,7 @@ import java.util.stream.IntStream;
 
 /** Applies one scenario, rolls it back and cleans up, and lets the neighbours move before each action. */
 final class NeighbourCheck implements RunListener {
-    static final Step FAILING_STEP =
+    private static final Step FAILING_STEP =
             Step.of("command", "argv", List.of("false")).with("read_only", true);
 
     /** What happened in a sequence. The test requires minimum counts, so that it cannot pass without doing anything. */
@@ -75,13 +75,17 @@ final class NeighbourCheck implements RunListener {
     private Optional<Plan> plan = Optional.empty();
     private int stepIndex;
     private boolean hasMovedAfterChange;
+    private boolean hasUndoBegun;
     private volatile boolean isRollingBack;
 
     private NeighbourCheck(IsolatedHost host, Setting setting) {
         this.host = host;
         steps = new ArrayList<>(setting.scenario().steps());
-        steps.add(FAILING_STEP);
         random = new SplittableRandom(~setting.scenario().seed());
+        // A run that succeeds has no rollback, but it moves the files that it has retained.
+        if (random.nextInt(100) < 92) {
+            steps.add(FAILING_STEP);
+        }
         neighbours = new Neighbours(setting, random);
         oracle = new NeighbourOracle(host.readFiles());
         activity = List.of(0, 15, 15, 25, 25, 25, 40, 40).get(random.nextInt(8));
@@ -132,10 +136,12 @@ final class NeighbourCheck implements RunListener {
                 }
                 oracle.observeCompletedRollback(host.readFilesWithRuns(), output.toString());
                 cleanUp(engine, request);
+                oracle.requireTexts(host.readFilesWithRuns(), "the cleanup");
             }
+            case RunOutcome.SuccessOutcome _ -> cleanUp(engine, request);
             case RunOutcome.ManualInterventionOutcome _ -> {
                 observations.add(Observation.ROLLBACK_STOPPED);
-                oracle.observeStoppedRollback(host.readFilesWithRuns());
+                oracle.observeStoppedRollback(host.readFilesWithRuns(), output.toString());
             }
             default -> throw new AssertionError("the run ended with " + outcome);
         }
@@ -150,7 +156,6 @@ final class NeighbourCheck implements RunListener {
                     .forEach(result -> log("cleanup", result.status().toString()));
         }
         oracle.observeUndo(host.readFiles());
-        oracle.requireTexts(host.readFilesWithRuns(), "the cleanup");
     }
 
     private HostConnector interleaveMoves(HostConnector connector) {
@@ -184,7 +189,8 @@ final class NeighbourCheck implements RunListener {
             boolean isUndo = isRollingBack;
             stepIndex = findStep(action).orElse(stepIndex);
             // Most moves come just before the rollback, where they meet the results of all steps.
-            letNeighboursMove(!isUndo && stepIndex == steps.size() - 1 && activity > 0 ? 50 + activity / 2 : activity);
+            letNeighboursMove(isUndo && !hasUndoBegun && activity > 0 ? 60 + activity / 2 : activity);
+            hasUndoBegun |= isUndo;
             var single =
                     new ActionBatch(batch.run(), batch.epoch(), batch.numbers().get(index), List.of(action));
             var result = node.execute(single, (_, _) -> {}).results().getFirst();
@@ -205,7 +211,7 @@ final class NeighbourCheck implements RunListener {
     }
 
     private void observe(boolean isUndo, ActionResult result) {
-        result.findFailure().map(OperationFailure::summary).ifPresent(summary -> log("  failed", summary));
+        result.findFailure().map(OperationFailure::summary).ifPresent(this::onNotice);
         result.findFailure()
                 .map(failure -> failure.stderr().strip())
                 .filter(text -> !text.isEmpty())

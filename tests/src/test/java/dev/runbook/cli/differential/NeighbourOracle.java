@@ -170,15 +170,8 @@ final class NeighbourOracle {
 
     /** Judges a run that was rolled back or refused, from the files with the directories of runs. */
     void observeCompletedRollback(HostFiles files, String output) {
-        var printed = listPaths(output);
+        checkRevertedStates(files, output);
         var locations = listRetainedLocations(output);
-        for (var state : revertedStates) {
-            if (!state.holds().test(files) && !NamedPaths.isCovered(state.path(), printed)) {
-                report(Property.KEEPS_EDITS, "`" + state.description() + "` was reverted without a message");
-            } else {
-                state.text().ifPresent(texts::add);
-            }
-        }
         for (var text : texts) {
             var copies = files.search(text);
             if (!copies.isEmpty()
@@ -206,7 +199,19 @@ final class NeighbourOracle {
         return PATH.matcher(output).results().map(MatchResult::group).toList();
     }
 
-    void observeStoppedRollback(HostFiles files) {
+    private void checkRevertedStates(HostFiles files, String output) {
+        for (var state : revertedStates) {
+            if (!state.holds().test(files) && !NamedPaths.isCovered(state.path(), listPaths(output))) {
+                report(Property.KEEPS_EDITS, "`" + state.description() + "` was reverted without a message");
+            } else {
+                state.text().ifPresent(texts::add);
+            }
+        }
+    }
+
+    /** Judges a rollback that needs a person. The run is unfinished, so it may still hold the files it has replaced. */
+    void observeStoppedRollback(HostFiles files, String output) {
+        checkRevertedStates(files, output);
         requireTexts(files, "the stopped rollback");
         if (!hasDirectoryMoved) {
             report(Property.STOPS_ONLY_WITH_REASON, "the rollback stopped, although no directory was moved");

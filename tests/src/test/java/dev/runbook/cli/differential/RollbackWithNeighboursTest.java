@@ -27,20 +27,20 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(ControlPlanes.NO_FLEET)
 class RollbackWithNeighboursTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
-    private static final int SEQUENCES = Integer.getInteger("sequences", 80);
+    private static final int SEQUENCES = Integer.getInteger("sequences", 120);
 
     /** The smallest sample to which the minimum shares apply. */
-    private static final int SAMPLE_SIZE = 80;
+    private static final int SAMPLE_SIZE = 120;
 
     /** The minimum share of the sequences, in percent. An engine that refuses or stops too often misses these. */
     private static final Map<Observation, Integer> MINIMUM_SHARES = Map.of(
             Observation.NO_NEIGHBOUR_ACTED, 10,
-            Observation.FILE_STEP_CHANGED_HOST, 55,
-            Observation.ARCHIVE_STEP_CHANGED_HOST, 5,
+            Observation.FILE_STEP_CHANGED_HOST, 70,
+            Observation.ARCHIVE_STEP_CHANGED_HOST, 10,
             Observation.PACKAGE_STEP_CHANGED_HOST, 4,
             Observation.ACCOUNT_STEP_CHANGED_HOST, 5,
-            Observation.ROLLED_BACK_AFTER_LATER_MOVE, 25,
-            Observation.RETAINED_VERSION_OF_OTHERS, 10);
+            Observation.ROLLED_BACK_AFTER_LATER_MOVE, 35,
+            Observation.RETAINED_VERSION_OF_OTHERS, 20);
 
     @Test
     void takesBackOnlyItsOwnChangesAndGrantsNoAccess(@TempDir Path directory) throws Exception {
