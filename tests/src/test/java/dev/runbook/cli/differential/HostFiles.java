@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Every path of an {@link IsolatedHost} at one moment, except for caches, logs and the files of the test machine. */
-record HostFiles(SortedMap<String, Entry> entries) {
+record HostFiles(SortedMap<String, DirectoryEntry> entries) {
     /** The user and group ID of the unprivileged account. */
     static final int NEIGHBOUR = 2000;
 
@@ -37,7 +37,7 @@ record HostFiles(SortedMap<String, Entry> entries) {
      * @param inode the device and inode number. tmpfs does not reuse inode numbers.
      * @param data the content of a file or the target of a link
      */
-    record Entry(String inode, Scenario.Kind kind, int mode, int owner, int group, String data) {
+    record DirectoryEntry(String inode, Scenario.Kind kind, int mode, int owner, int group, String data) {
         boolean isDirectory() {
             return kind == Scenario.Kind.DIRECTORY;
         }
@@ -85,7 +85,7 @@ record HostFiles(SortedMap<String, Entry> entries) {
             default -> Scenario.Kind.FILE;
         };
         var data = kind == Scenario.Kind.LINK ? Files.readSymbolicLink(file).toString() : "";
-        var entry = new Entry(
+        var entry = new DirectoryEntry(
                 unix.get("dev") + ":" + unix.get("ino"),
                 kind,
                 mode & 07777,
@@ -102,16 +102,16 @@ record HostFiles(SortedMap<String, Entry> entries) {
         }
     }
 
-    Optional<Entry> find(String path) {
+    Optional<DirectoryEntry> find(String path) {
         return Optional.ofNullable(entries.get(path));
     }
 
-    Entry get(String path) {
+    DirectoryEntry get(String path) {
         return Objects.requireNonNull(entries.get(path), path);
     }
 
     String readText(String path) {
-        return find(path).map(Entry::data).orElse("");
+        return find(path).map(DirectoryEntry::data).orElse("");
     }
 
     /** Returns whether the neighbour can enter every directory above an existing path. */

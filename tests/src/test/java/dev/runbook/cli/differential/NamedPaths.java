@@ -1,6 +1,6 @@
 package dev.runbook.cli.differential;
 
-import dev.runbook.cli.differential.HostFiles.Entry;
+import dev.runbook.cli.differential.HostFiles.DirectoryEntry;
 import dev.runbook.cli.differential.Scenario.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ final class NamedPaths {
         var path = switch (step.type()) {
             case "package" -> NeighbourScenarioGenerator.EDITED_DURING_INSTALLATION;
             case "user" -> parameters.getOrDefault("home", "/home/" + parameters.get("name"));
-            default -> parameters.getOrDefault("dest", parameters.get("path"));
+            default -> parameters.get(parameters.containsKey("dest") ? "dest" : "path");
         };
         if (path == null) {
             return List.of();
@@ -78,7 +78,7 @@ final class NamedPaths {
                 continue;
             }
             var next = HostFiles.join(current, name);
-            var link = files.find(next).filter(Entry::isLink);
+            var link = files.find(next).filter(DirectoryEntry::isLink);
             if (link.isPresent()) {
                 int owner = link.get().owner();
                 var target = depth == LINK_LIMIT
@@ -96,6 +96,6 @@ final class NamedPaths {
 
     /** Returns the owner of a path, or of the directory in which a missing path would be created. */
     private static int findOwner(String path, HostFiles files) {
-        return files.find(path).map(Entry::owner).orElseGet(() -> findOwner(HostFiles.parentOf(path), files));
+        return files.find(path).map(DirectoryEntry::owner).orElseGet(() -> findOwner(HostFiles.parentOf(path), files));
     }
 }

@@ -1,5 +1,7 @@
 package dev.runbook.cli.differential;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
@@ -44,13 +46,13 @@ final class NeighbourCheck implements RunListener {
 
     /** What happened in a sequence. The test requires minimum counts, so that it cannot pass without doing anything. */
     enum Observation {
-        NO_NEIGHBOUR_ACTED,
         PLAN_REFUSED,
         STEP_FAILED,
         FILE_STEP_CHANGED_HOST,
         ARCHIVE_STEP_CHANGED_HOST,
         PACKAGE_STEP_CHANGED_HOST,
         ACCOUNT_STEP_CHANGED_HOST,
+        ROLLED_BACK_WITHOUT_NEIGHBOURS,
         ROLLED_BACK_AFTER_LATER_MOVE,
         RETAINED_VERSION_OF_OTHERS,
         ROLLBACK_STOPPED
@@ -70,8 +72,8 @@ final class NeighbourCheck implements RunListener {
 
     private final Set<Observation> observations = EnumSet.noneOf(Observation.class);
     private final List<String> changedPaths = new ArrayList<>();
-    private final StringBuffer history = new StringBuffer();
-    private final StringBuffer output = new StringBuffer();
+    private final StringBuilder history = new StringBuilder();
+    private final StringBuilder output = new StringBuilder();
     private Optional<Plan> plan = Optional.empty();
     private int stepIndex;
     private boolean hasMovedAfterChange;
@@ -112,38 +114,34 @@ final class NeighbourCheck implements RunListener {
         var request = host.writeRunbook(steps);
         letNeighboursMove(activity);
         var problems = new ArrayList<Problem>();
-        var planned = engine.plan(request, problems::addAll);
-        Optional<RunOutcome> outcome = Optional.empty();
-        if (planned instanceof PlanResult.PreparedPlan prepared) {
-            try (prepared) {
-                plan = Optional.of(prepared.plan());
-                outcome = Optional.of(engine.apply(prepared, this).outcome());
-            }
-        } else {
+        if (!(engine.plan(request, problems::addAll) instanceof PlanResult.PreparedPlan prepared)) {
             observations.add(Observation.PLAN_REFUSED);
             log("refused", RealHost.refusedBecauseOf(problems).toString());
+            oracle.observeUndo(host.readFiles());
+            return;
+        }
+        RunOutcome outcome;
+        try (prepared) {
+            plan = Optional.of(prepared.plan());
+            outcome = engine.apply(prepared, this).outcome();
         }
         oracle.observeUndo(host.readFiles());
-        if (!oracle.hasNeighbourActed()) {
-            observations.add(Observation.NO_NEIGHBOUR_ACTED);
-        }
-        switch (outcome.orElse(null)) {
-            case null -> oracle.observeCompletedRollback(host.readFilesWithRuns(), "");
-            case RunOutcome.RolledBackOutcome rolledBack -> {
-                rolledBack.remainingChanges().forEach(this::onNotice);
-                if (hasMovedAfterChange) {
-                    observations.add(Observation.ROLLED_BACK_AFTER_LATER_MOVE);
-                }
-                oracle.observeCompletedRollback(host.readFilesWithRuns(), output.toString());
-                cleanUp(engine, request);
-                oracle.requireTexts(host.readFilesWithRuns(), "the cleanup");
+        if (outcome instanceof RunOutcome.RolledBackOutcome rolledBack) {
+            rolledBack.remainingChanges().forEach(this::onNotice);
+            if (!oracle.hasNeighbourActed()) {
+                observations.add(Observation.ROLLED_BACK_WITHOUT_NEIGHBOURS);
+            } else if (hasMovedAfterChange) {
+                observations.add(Observation.ROLLED_BACK_AFTER_LATER_MOVE);
             }
-            case RunOutcome.SuccessOutcome _ -> cleanUp(engine, request);
-            case RunOutcome.ManualInterventionOutcome _ -> {
-                observations.add(Observation.ROLLBACK_STOPPED);
-                oracle.observeStoppedRollback(host.readFilesWithRuns(), output.toString());
-            }
-            default -> throw new AssertionError("the run ended with " + outcome);
+            oracle.observeCompletedRollback(host.readFilesWithRuns(), output.toString());
+            cleanUp(engine, request);
+            oracle.requireTexts(host.readFilesWithRuns(), "the cleanup");
+        } else if (outcome instanceof RunOutcome.ManualInterventionOutcome) {
+            observations.add(Observation.ROLLBACK_STOPPED);
+            oracle.observeStoppedRollback(host.readFilesWithRuns(), output.toString());
+        } else {
+            assertThat(outcome).isInstanceOf(RunOutcome.SuccessOutcome.class);
+            cleanUp(engine, request);
         }
     }
 

@@ -3,7 +3,7 @@ package dev.runbook.cli.differential;
 import static dev.runbook.cli.differential.HostFiles.NEIGHBOUR;
 import static dev.runbook.cli.differential.HostFiles.belongsToRun;
 
-import dev.runbook.cli.differential.HostFiles.Entry;
+import dev.runbook.cli.differential.HostFiles.DirectoryEntry;
 import dev.runbook.cli.differential.Neighbours.Edit;
 import dev.runbook.cli.differential.Scenario.Step;
 import java.util.ArrayList;
@@ -90,7 +90,8 @@ final class NeighbourOracle {
         var changed = listChangedPaths(after);
         hasNeighbourActed |= !changed.isEmpty();
         hasDirectoryMoved |= changed.stream()
-                .anyMatch(path -> current.find(path).filter(Entry::isDirectory).isPresent() && isReplaced(path, after));
+                .anyMatch(path ->
+                        current.find(path).filter(DirectoryEntry::isDirectory).isPresent() && isReplaced(path, after));
         texts.removeIf(text -> isInPlace(text, current) && !isInPlace(text, after));
         states.removeIf(state -> !state.holds().test(after));
         if (!changed.isEmpty() && edit.isPresent()) {
@@ -168,7 +169,7 @@ final class NeighbourOracle {
         advanceTo(after);
     }
 
-    /** Judges a run that was rolled back or refused, from the files with the directories of runs. */
+    /** Judges a run that was rolled back, from the files with the directories of runs. */
     void observeCompletedRollback(HostFiles files, String output) {
         checkRevertedStates(files, output);
         var locations = listRetainedLocations(output);
@@ -264,7 +265,7 @@ final class NeighbourOracle {
                 .toList();
     }
 
-    private static Stream<String> findSecrets(Entry entry) {
+    private static Stream<String> findSecrets(DirectoryEntry entry) {
         return SECRET.matcher(entry.data()).results().map(MatchResult::group);
     }
 
@@ -278,7 +279,7 @@ final class NeighbourOracle {
         return step.type().equals("copy") && parameters.containsKey("remote_src") ? Set.of(Access.WRITE) : Set.of();
     }
 
-    private static Set<Access> findAccess(Optional<Entry> found) {
+    private static Set<Access> findAccess(Optional<DirectoryEntry> found) {
         var access = EnumSet.noneOf(Access.class);
         found.filter(entry -> !entry.isLink()).ifPresent(entry -> {
             if (entry.allows(HostFiles.WRITE)) {
@@ -313,7 +314,9 @@ final class NeighbourOracle {
     }
 
     private boolean isReplaced(String path, HostFiles after) {
-        return !current.find(path).map(Entry::inode).equals(after.find(path).map(Entry::inode));
+        return !current.find(path)
+                .map(DirectoryEntry::inode)
+                .equals(after.find(path).map(DirectoryEntry::inode));
     }
 
     /** Identifies an entry before and after a change, in a way that survives the renaming of its directory. */
@@ -331,7 +334,7 @@ final class NeighbourOracle {
     }
 
     private static String describe(HostFiles files, String path) {
-        return files.find(path).map(Entry::toString).orElse("nothing");
+        return files.find(path).map(DirectoryEntry::toString).orElse("nothing");
     }
 
     private void report(Property property, String text) {

@@ -5,7 +5,7 @@ import static dev.runbook.cli.differential.HostFiles.WRITE;
 import static dev.runbook.cli.differential.HostFiles.parentOf;
 import static dev.runbook.cli.differential.NeighbourScenarioGenerator.SITE;
 
-import dev.runbook.cli.differential.HostFiles.Entry;
+import dev.runbook.cli.differential.HostFiles.DirectoryEntry;
 import dev.runbook.cli.differential.NeighbourScenarioGenerator.Setting;
 import java.util.List;
 import java.util.Optional;
@@ -120,7 +120,7 @@ final class Neighbours {
                 .map(path -> chooseFileEdit(path, files.get(path)));
     }
 
-    private Move chooseFileEdit(String path, Entry entry) {
+    private Move chooseFileEdit(String path, DirectoryEntry entry) {
         var text = "administrator-" + number + ".";
         var edit = new Edit.Text(text);
         int choice = random.nextInt(100);

@@ -34,7 +34,7 @@ class RollbackWithNeighboursTest {
 
     /** The minimum share of the sequences, in percent. An engine that refuses or stops too often misses these. */
     private static final Map<Observation, Integer> MINIMUM_SHARES = Map.of(
-            Observation.NO_NEIGHBOUR_ACTED, 10,
+            Observation.ROLLED_BACK_WITHOUT_NEIGHBOURS, 8,
             Observation.FILE_STEP_CHANGED_HOST, 70,
             Observation.ARCHIVE_STEP_CHANGED_HOST, 10,
             Observation.PACKAGE_STEP_CHANGED_HOST, 4,

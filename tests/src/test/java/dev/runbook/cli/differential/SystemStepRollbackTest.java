@@ -109,7 +109,7 @@ class SystemStepRollbackTest {
         if (!(engine.plan(host.writeRunbook(steps), problems::addAll) instanceof PlanResult.PreparedPlan plan)) {
             throw new AssertionError("the runbook was refused: " + problems);
         }
-        var notes = new StringBuffer();
+        var notes = new StringBuilder();
         try (plan) {
             var result = engine.apply(plan, event -> {
                 if (event instanceof RunEvent.UndoEnded ended
