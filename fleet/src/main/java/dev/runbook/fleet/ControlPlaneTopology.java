@@ -36,6 +36,6 @@ sealed interface ControlPlaneTopology permits BareHostsTopology, ExternalEtcdTop
     /** Returns whether the etcd hosts also run Kubernetes API servers. */
     boolean hasApiServers();
 
-    /** Returns the certificates and keys that local clients need to access the test cluster, keyed by file name. */
+    /** Returns the certificates and keys that tests and local clients need for the test cluster, keyed by file name. */
     Map<String, String> collectClientCredentials(TestClusterNode first);
 }

@@ -157,6 +157,7 @@ record ExternalEtcdTopology(DebianSuite suite, CertificateAuthority etcdCa) impl
         CertificateAuthority.CertificateAndKey client = etcdCa.issueCertificate("CN=runbook", List.of(), List.of());
         return Map.of(
                 "etcd-ca.crt", etcdCa.caCertificateAndKey().certificate(),
+                "etcd-ca.key", etcdCa.caCertificateAndKey().key(),
                 "etcd-client.crt", client.certificate(),
                 "etcd-client.key", client.key());
     }

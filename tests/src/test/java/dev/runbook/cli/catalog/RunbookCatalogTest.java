@@ -8,20 +8,30 @@ import dev.runbook.cli.apply.ApplyCommand;
 import dev.runbook.cli.apply.PlanCommand;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.Completes;
 import dev.runbook.language.InputDeclaration;
 import dev.runbook.language.RunbookLoader;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.commons.support.ModifierSupport;
+import org.junit.platform.commons.support.ReflectionSupport;
 import picocli.CommandLine;
 
-/** Tests that the catalog and the examples match the shipped runbooks. */
+/** Tests that the catalog, the examples and the cluster tests match the shipped runbooks. */
 class RunbookCatalogTest {
     private static final Path DIRECTORY = CliRunner.home().resolve("runbooks");
     private static final String PUBLIC_KEY = "age1qyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqs3290gq";
@@ -41,6 +51,31 @@ class RunbookCatalogTest {
         assertThat(RunbookCatalog.read(DIRECTORY).entries())
                 .extracting(RunbookCatalog.Entry::name)
                 .containsExactlyInAnyOrderElementsOf(listShippedRunbooks());
+    }
+
+    /** A test with {@link Completes} fails unless it completes the runbooks, so naming a runbook is not enough. */
+    @Test
+    void fullSuiteCompletesEveryShippedRunbook() throws IOException {
+        var completed = ReflectionSupport.streamAllClassesInPackage(
+                        "dev.runbook.cli", ModifierSupport::isNotAbstract, name -> name.endsWith("Test"))
+                .flatMap(type ->
+                        AnnotationSupport.findAnnotatedMethods(type, Completes.class, HierarchyTraversalMode.TOP_DOWN)
+                                .stream()
+                                .filter(method -> isInFullSuite(type, method)))
+                .flatMap(method ->
+                        Stream.of(method.getAnnotation(Completes.class).value()))
+                .collect(Collectors.toSet());
+
+        assertThat(listShippedRunbooks().stream().filter(name -> !completed.contains(name)))
+                .as("runbooks that no test of ./test --all completes; add a stage with @Completes to SystemdLifeTest")
+                .containsExactly("move-control-plane", "restore-elsewhere"); // These need a kubeadm cluster.
+    }
+
+    private static boolean isInFullSuite(Class<?> type, Method method) {
+        return method.isAnnotationPresent(Test.class)
+                && Stream.<AnnotatedElement>of(type, method)
+                        .flatMap(element -> AnnotationSupport.findRepeatableAnnotations(element, Tag.class).stream())
+                        .noneMatch(tag -> tag.value().equals("thorough"));
     }
 
     @ParameterizedTest

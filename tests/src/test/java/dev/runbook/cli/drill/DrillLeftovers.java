@@ -4,11 +4,11 @@ import dev.runbook.cli.testing.ControlPlane;
 import java.util.Map;
 
 /** Finds the resources that restore drills have left on the hosts. */
-final class DrillLeftovers {
+public final class DrillLeftovers {
     /**
      * The script output for a clean host: no drill resources, and exactly one etcd process, which is the live member.
      */
-    static final String NONE = "1";
+    public static final String NONE = "1";
 
     /**
      * A script that lists the temporary directories, systemd units, containers and listening ports that a drill uses,
@@ -24,7 +24,7 @@ final class DrillLeftovers {
 
     private DrillLeftovers() {}
 
-    static Map<String, String> findOn(ControlPlane controlPlane) {
+    public static Map<String, String> findOn(ControlPlane controlPlane) {
         return controlPlane.mapNodes(node -> node.exec(LIST_SCRIPT)
                 .requireSuccess("leftovers on " + node.name())
                 .strip());

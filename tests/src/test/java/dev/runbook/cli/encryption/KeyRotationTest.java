@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.encryption.EncryptedCluster.Fault;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.Completes;
+import dev.runbook.cli.testing.CompletionCheck;
 import dev.runbook.cli.testing.ControlPlanes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,13 +23,19 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Rotates the encryption key of real API servers while a client writes. Each test has its own cluster. */
 @Tag("fleet")
 @Tag("kubernetes")
-class KeyRotationTest {
+class KeyRotationTest implements CompletionCheck.Subject {
     private static final String RUNBOOK = "rotate-encryption-key";
 
     @TempDir
     private Path directory;
 
+    @Override
+    public CliRunner program() {
+        return new CliRunner(directory.resolve("state"));
+    }
+
     @Test
+    @Completes(RUNBOOK)
     @ResourceLock(ControlPlanes.STACKED_FLEET)
     void rotatesTheKeyOfApiServersUnderSystemd() throws IOException, InterruptedException {
         try (var cluster = EncryptedCluster.startUnderSystemd(directory, TWO_RESOURCES)) {

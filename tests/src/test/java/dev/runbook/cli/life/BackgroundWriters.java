@@ -1,4 +1,4 @@
-package dev.runbook.cli.drill;
+package dev.runbook.cli.life;
 
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.fleet.TestClusterNode;

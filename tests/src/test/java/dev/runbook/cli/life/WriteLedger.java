@@ -1,0 +1,127 @@
+package dev.runbook.cli.life;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.fleet.ParallelTasks;
+import dev.runbook.fleet.Poller;
+import dev.runbook.fleet.TestCluster;
+import dev.runbook.fleet.TestClusterNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * A client that writes numbered keys, and the record of the writes that the cluster has acknowledged. The client uses
+ * curl and the checks use etcdctl, so neither depends on the code under test.
+ */
+final class WriteLedger {
+    private static final String LOG = "/run/ledger.log";
+
+    private final TestClusterNode host;
+    private final String prefix;
+
+    /** The acknowledged writes that a restore has discarded on purpose. */
+    private final Set<Long> discarded = new TreeSet<>();
+
+    /** Starts a client that calls the shell function {@code put} with increasing numbers. */
+    private WriteLedger(TestClusterNode host, String prefix, String definitions) {
+        this.host = host;
+        this.prefix = prefix;
+        host.exec("""
+                cat >/run/ledger <<'END'
+                %1$s
+                n=0
+                while sleep 0.3; do
+                    n=$((n + 1))
+                    if put "$n"; then echo "$n" >>%2$s; fi
+                done
+                END
+                : >%2$s
+                systemd-run -q --unit ledger sh /run/ledger
+                """.formatted(definitions, LOG)).requireSuccess("start the writer on " + host.name());
+    }
+
+    /** Starts a client on the first host that writes to the first member that responds. */
+    static WriteLedger startOnMembers(List<TestClusterNode> hosts) {
+        var addresses = hosts.stream().map(TestClusterNode::address).collect(Collectors.joining(" "));
+        return new WriteLedger(hosts.getFirst(), "/ledger/", """
+                cd /etc/etcd/pki
+                put() {
+                    for member in %s; do
+                        curl -sf -m 5 -o /dev/null --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key \\
+                            -d "{\\"key\\":\\"$(printf "/ledger/$1" | base64)\\",\\"value\\":\\"MQ==\\"}" "https://$member:2379/v3/kv/put" && return
+                    done
+                }
+                """.formatted(addresses));
+    }
+
+    /** Waits until a write that began after this call has been acknowledged, and returns its number. */
+    long awaitWrite() {
+        // The next write in the log may already be in progress.
+        int count = readAcknowledged().size() + 2;
+        Poller.pollUntil(
+                "an acknowledged write",
+                Duration.ofMinutes(3),
+                () -> readAcknowledged().size() >= count ? "" : "the writer on " + host.name() + " makes no progress");
+        return readAcknowledged().last();
+    }
+
+    /** Returns the numbers of the acknowledged writes, except those that a restore has discarded. */
+    NavigableSet<Long> readAcknowledged() {
+        return host.exec("cat " + LOG)
+                .requireSuccess("read the acknowledged writes")
+                .lines()
+                .map(Long::valueOf)
+                .filter(number -> !discarded.contains(number))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Asserts that the cluster accepts writes, and that every member has each acknowledged write and no discarded one. */
+    void assertMatches(TestCluster fleet, List<TestClusterNode> members) {
+        awaitWrite();
+        var acknowledged = readAcknowledged();
+        var stored = ParallelTasks.mapInParallel(members, member -> readStored(fleet, member));
+        for (int index = 0; index < members.size(); index++) {
+            var numbers = stored.get(index);
+            assertThat(acknowledged.stream().filter(number -> !numbers.contains(number)))
+                    .as("acknowledged writes that %s lacks", members.get(index))
+                    .isEmpty();
+            assertThat(discarded.stream().filter(numbers::contains))
+                    .as("discarded writes that %s has", members.get(index))
+                    .isEmpty();
+        }
+    }
+
+    /**
+     * Asserts that a restore has discarded one uninterrupted sequence of writes, and no longer expects those writes.
+     *
+     * @param kept a write from before the restored point in time
+     * @param firstLost a write from after that point
+     * @param lastLost a write from just before the restore
+     */
+    void acceptRestore(TestCluster fleet, long kept, long firstLost, long lastLost) {
+        long resumed = awaitWrite();
+        var acknowledged = readAcknowledged();
+        var missing = new TreeSet<>(acknowledged);
+        missing.removeAll(readStored(fleet, fleet.nodes().getFirst()));
+        assertThat(missing)
+                .as("writes that the restore has discarded")
+                .contains(firstLost, lastLost)
+                .allMatch(number -> number > kept && number < resumed)
+                .isEqualTo(acknowledged.subSet(missing.first(), true, missing.last(), true));
+        discarded.addAll(missing);
+    }
+
+    /** Returns the numbers of the writes that a member has. */
+    Set<Long> readStored(TestCluster fleet, TestClusterNode member) {
+        return fleet.runEtcdctl(member, "get", prefix, "--prefix", "--keys-only")
+                .requireSuccess("list the keys of " + member.name())
+                .lines()
+                .filter(key -> !key.isEmpty())
+                .map(key -> Long.valueOf(key.substring(prefix.length())))
+                .collect(Collectors.toSet());
+    }
+}
