@@ -8,8 +8,6 @@ import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.LoginAccount;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Tests the maintenance runbooks that need no restart, on a kubeadm cluster. */
+/** Tests the maintain runbook on a kubeadm cluster. */
 @Tag("fleet")
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
@@ -49,22 +47,5 @@ class MaintenanceStackedTest {
     private static Map<String, String> databaseInodes(ControlPlane cluster) {
         return cluster.mapNodes(
                 node -> node.exec("stat -c %i /var/lib/etcd/member/snap/db").requireSuccess("stat the database"));
-    }
-
-    @Test
-    void installsEtcdutlOnEveryHost() throws IOException {
-        var cluster = ControlPlanes.stacked();
-        var tool = Files.writeString(directory.resolve("etcdutl"), "#!/bin/sh\necho sent\n");
-        try {
-            new CliRunner(directory.resolve("state"))
-                    .run(cluster.applyArguments(
-                            CliRunner.shippedRunbook("install-etcdutl.yml"), LoginAccount.OPS, "binary=" + tool))
-                    .expect(ExitCode.DONE);
-
-            assertThat(cluster.mapNodes(node -> node.exec("etcdutl").stdout()))
-                    .isEqualTo(cluster.sameForAllNodes("sent\n"));
-        } finally {
-            cluster.mapNodes(node -> node.exec("rm -f /usr/local/bin/etcdutl").requireSuccess("remove the tool"));
-        }
     }
 }

@@ -67,8 +67,8 @@ class RunbookCatalogTest {
                 .collect(Collectors.toSet());
 
         assertThat(listShippedRunbooks().stream().filter(name -> !completed.contains(name)))
-                .as("runbooks that no test of ./test --all completes; add a stage with @Completes to SystemdLifeTest")
-                .containsExactly("move-control-plane", "restore-elsewhere"); // These need a kubeadm cluster.
+                .as("runbooks that no test of ./test --all completes; add a stage with @Completes to a life test")
+                .containsExactly("move-control-plane"); // Only NewSiteStackedTest completes it.
     }
 
     private static boolean isInFullSuite(Class<?> type, Method method) {

@@ -58,6 +58,22 @@ final class WriteLedger {
                 """.formatted(addresses));
     }
 
+    /** Starts a client on the first host that creates ConfigMaps through the first API server that responds. */
+    static WriteLedger startOnApiServers(List<TestClusterNode> hosts) {
+        var addresses = hosts.stream().map(TestClusterNode::address).collect(Collectors.joining(" "));
+        var name = "ledger-" + hosts.getFirst().name() + "-";
+        return new WriteLedger(
+                hosts.getFirst(), "/registry/configmaps/default/" + name, """
+                sed -n 's/^ *client-.*-data: //p' /etc/kubernetes/admin.conf | base64 -d >/run/ledger.pem
+                put() {
+                    for server in %s; do
+                        curl -skf -m 5 -o /dev/null --cert /run/ledger.pem --json "{\\"metadata\\":{\\"name\\":\\"%s$1\\"}}" \\
+                            "https://$server:6443/api/v1/namespaces/default/configmaps" && return
+                    done
+                }
+                """.formatted(addresses, name));
+    }
+
     /** Waits until a write that began after this call has been acknowledged, and returns its number. */
     long awaitWrite() {
         // The next write in the log may already be in progress.

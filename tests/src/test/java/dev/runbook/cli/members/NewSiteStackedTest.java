@@ -37,25 +37,17 @@ class NewSiteStackedTest {
             var hosts = fleet.nodes();
             var one = hosts.subList(0, 1);
             var backup = "backup=" + sites.backupUrl();
-            one.getFirst().exec("mv /usr/bin/kubeadm /root").requireSuccess("hide kubeadm");
-            assertThat(sites.apply(CliRunner.shippedRunbook(RESTORE_ELSEWHERE_RUNBOOK), one, backup)
-                            .expect(ExitCode.PREFLIGHT)
-                            .stderr())
-                    .contains("[old-site-reachable]", "kubeadm is not installed");
-            one.getFirst().exec("mv /root/kubeadm /usr/bin").requireSuccess("install kubeadm");
+            sites.backUp();
             sites.destroyOldSite();
 
-            var report = sites.apply(CliRunner.shippedRunbook(RESTORE_ELSEWHERE_RUNBOOK), one, backup)
+            sites.apply(CliRunner.shippedRunbook(RESTORE_ELSEWHERE_RUNBOOK), one, backup)
                     .expect(ExitCode.DONE);
-            assertThat(sites.apply(CliRunner.shippedRunbook(RESTORE_ELSEWHERE_RUNBOOK), one, backup)
-                            .expect(ExitCode.PREFLIGHT)
-                            .stderr())
-                    .contains("[host-not-new]");
             for (int size = 2; size <= 3; size++) {
                 sites.apply(CliRunner.shippedRunbook("add-member.yml"), hosts.subList(0, size), "member=new" + size)
                         .expect(ExitCode.DONE);
             }
-            sites.assertRestored(hosts.subList(0, 3), report);
+            sites.assertRestored(hosts.subList(0, 3));
+            sites.assertNoPrivateKeyLeaked();
 
             hosts.forEach(host -> SiteMigrationFixture.resolveEndpoint(host, hosts.get(1)));
             startWriter(hosts.get(1));
@@ -76,6 +68,7 @@ class NewSiteStackedTest {
     @Test
     void rollsBackOrResumesAfterFailureAtEveryStep() throws Exception {
         try (var sites = new SiteMigrationFixture(directory, 3)) {
+            sites.backUp();
             sites.destroyOldSite();
             var hosts = sites.newSite().nodes();
             var backup = "backup=" + sites.backupUrl();

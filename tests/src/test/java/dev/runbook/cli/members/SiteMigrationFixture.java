@@ -23,12 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A test fixture with an original cluster, its encrypted backup in S3, and unconfigured hosts in another subnet. */
-final class SiteMigrationFixture implements AutoCloseable {
+/** A test fixture with an original cluster, an S3 store for its backup, and unconfigured hosts in another subnet. */
+public final class SiteMigrationFixture implements AutoCloseable {
     static final String CONFIG_MAPS = "/registry/configmaps/";
 
     private final Path directory;
     private final SigningKey signer;
+    private final String recipient;
     private final ObjectStorage storage;
     private final Map<String, String> environment;
     private final SecretScan scan;
@@ -36,11 +37,12 @@ final class SiteMigrationFixture implements AutoCloseable {
     private final TestCluster newSite;
     private final List<String> configMaps;
 
-    SiteMigrationFixture(Path directory, int newHosts) throws Exception {
+    public SiteMigrationFixture(Path directory, int newHosts) throws Exception {
         this.directory = directory;
         signer = SigningKey.create(directory);
         storage = ObjectStorage.start(directory.resolve("s3"));
         var age = new X25519KeyPairGenerator().generateKeyPair();
+        recipient = age.getPublic().toString();
         environment = new HashMap<>(storage.environment());
         environment.put(
                 "RUNBOOK_AGE_IDENTITY",
@@ -55,18 +57,22 @@ final class SiteMigrationFixture implements AutoCloseable {
         oldSite.runKubectl("create", "configmap", "monitoring", "--from-literal=target=" + first.address())
                 .requireSuccess("create a ConfigMap");
         configMaps = listKeys(oldSite, first, CONFIG_MAPS);
+        newSite = TestCluster.startUnconfiguredHosts(newHosts);
+        newSite.nodes().forEach(host -> resolveEndpoint(host, newSite.nodes().getFirst()));
+    }
+
+    /** Backs up the original cluster to {@link #backupUrl}. */
+    public void backUp() {
         run(ControlPlane.stacked(oldSite)
                         .applyArguments(
                                 CliRunner.shippedRunbook("backup-offsite.yml"),
                                 LoginAccount.ROOT,
                                 "to=" + storage.url("prod"),
                                 "-e",
-                                "encrypt_to=" + age.getPublic(),
+                                "encrypt_to=" + recipient,
                                 "-e",
                                 "sign_with=" + signer.privateKey()))
                 .expect(ExitCode.DONE);
-        newSite = TestCluster.startUnconfiguredHosts(newHosts);
-        newSite.nodes().forEach(host -> resolveEndpoint(host, newSite.nodes().getFirst()));
     }
 
     static List<String> listKeys(TestCluster fleet, TestClusterNode node, String prefix) {
@@ -78,26 +84,30 @@ final class SiteMigrationFixture implements AutoCloseable {
     }
 
     /** Simulates a DNS change on one host by pointing the cluster endpoint's name at another machine. */
-    static void resolveEndpoint(TestClusterNode host, TestClusterNode target) {
+    public static void resolveEndpoint(TestClusterNode host, TestClusterNode target) {
         host.exec("others=$(grep -v api.example /etc/hosts); printf '%s\\n' \"$others\" '" + target.address()
                         + " api.example' >/etc/hosts")
                 .requireSuccess("resolve the endpoint");
     }
 
-    TestCluster newSite() {
+    public TestCluster oldSite() {
+        return oldSite;
+    }
+
+    public TestCluster newSite() {
         return newSite;
     }
 
-    String backupUrl() {
+    public String backupUrl() {
         return storage.url("prod/latest");
     }
 
-    void destroyOldSite() {
+    public void destroyOldSite() {
         oldSite.close();
     }
 
     /** Applies a runbook with an inventory that contains the given new hosts. */
-    CliResult apply(Path runbook, List<TestClusterNode> hosts, String... values) throws IOException {
+    public CliResult apply(Path runbook, List<TestClusterNode> hosts, String... values) throws IOException {
         var inventory = new StringBuilder("[all:vars]\n"
                 + "ansible_user=ops\n"
                 + "ansible_become=true\n"
@@ -123,11 +133,8 @@ final class SiteMigrationFixture implements AutoCloseable {
         return result;
     }
 
-    /**
-     * Asserts that the new hosts serve the objects from the backup, that no file refers to the original hosts, and that
-     * the report lists the remaining tasks.
-     */
-    void assertRestored(List<TestClusterNode> hosts, CliResult report) throws IOException {
+    /** Asserts that the new hosts serve the objects from the backup, and that no file refers to the original hosts. */
+    public void assertRestored(List<TestClusterNode> hosts) {
         var subnet = oldSite.nodes().getFirst().address().replaceFirst("\\d+$", "");
         for (var host : hosts) {
             assertThat(newSite.sendApiRequest(host, "GET", "/readyz", "").stdout())
@@ -146,14 +153,17 @@ final class SiteMigrationFixture implements AutoCloseable {
                         .lines())
                 .containsExactlyElementsOf(
                         hosts.stream().map(host -> "node/" + host.name()).toList());
+    }
+
+    /** Asserts that the report of the restore lists the tasks that remain for the operator. */
+    public static void assertListsRemainingTasks(CliResult report) {
         assertThat(report.stdout())
                 .containsPattern("next: these etcd keys still contain the address of an old host:"
                         + " .*/registry/configmaps/default/monitoring")
                 .contains("next: these worker nodes must be updated to use the new API endpoint: worker1;");
-        assertNoPrivateKeyLeaked();
     }
 
-    void assertNoPrivateKeyLeaked() throws IOException {
+    public void assertNoPrivateKeyLeaked() throws IOException {
         scan.scan(directory.resolve("state"));
         assertThat(scan.leakLocations()).isEmpty();
     }

@@ -1,0 +1,129 @@
+package dev.runbook.cli.life;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.members.SiteMigrationFixture;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.Completes;
+import dev.runbook.cli.testing.CompletionCheck;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.fleet.TestClusterNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * Takes one kubeadm cluster through runbooks that cannot run under systemd, while a client writes. After each
+ * runbook, every member must have the acknowledged writes.
+ *
+ * <p>The first stage destroys the original site, which is therefore a small cluster of its own and not the shared one.
+ */
+@Tag("fleet")
+@Tag("kubernetes")
+@ExtendWith(FleetGuard.class)
+@ResourceLock(ControlPlanes.STACKED_FLEET)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // set by the first stage
+class KubeadmLifeTest implements CompletionCheck.Subject {
+    private Path directory;
+    private SiteMigrationFixture sites;
+    private List<TestClusterNode> hosts;
+    private WriteLedger oldLedger;
+    private Set<Long> restoredWrites;
+    private WriteLedger ledger;
+
+    @BeforeAll
+    void startSites(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        sites = new SiteMigrationFixture(directory, 1);
+        hosts = sites.newSite().nodes();
+    }
+
+    @AfterAll
+    void removeSites() throws IOException {
+        sites.close();
+    }
+
+    @Override
+    public CliRunner program() {
+        return new CliRunner(directory.resolve("state"));
+    }
+
+    @Test
+    @Order(1)
+    @Completes({"backup-offsite", "restore-elsewhere"})
+    void restoresLostSiteOnOneNewHost() throws IOException {
+        var oldSite = sites.oldSite();
+        oldLedger = WriteLedger.startOnApiServers(oldSite.nodes());
+        long kept = oldLedger.awaitWrite();
+        sites.backUp();
+        long firstLost = oldLedger.awaitWrite();
+        oldLedger.assertMatches(oldSite, oldSite.nodes());
+        var acknowledged = oldLedger.readAcknowledged();
+
+        var host = hosts.getFirst();
+        var one = List.of(host);
+        var backup = "backup=" + sites.backupUrl();
+        host.exec("mv /usr/bin/kubeadm /root").requireSuccess("hide kubeadm");
+        assertThat(attempt("restore-elsewhere", one, backup)
+                        .expect(ExitCode.PREFLIGHT)
+                        .stderr())
+                .contains("[old-site-reachable]", "kubeadm is not installed");
+        host.exec("mv /root/kubeadm /usr/bin").requireSuccess("install kubeadm");
+        sites.destroyOldSite();
+
+        var report = attempt("restore-elsewhere", one, backup).expect(ExitCode.DONE);
+
+        restoredWrites = oldLedger.readStored(sites.newSite(), host);
+        assertThat(restoredWrites).containsAll(acknowledged.headSet(kept, true)).allMatch(number -> number < firstLost);
+        SiteMigrationFixture.assertListsRemainingTasks(report);
+        sites.assertRestored(one);
+        assertThat(attempt("restore-elsewhere", one, backup)
+                        .expect(ExitCode.PREFLIGHT)
+                        .stderr())
+                .contains("[host-not-new]");
+        ledger = WriteLedger.startOnApiServers(hosts);
+        checkCluster(one);
+    }
+
+    private CliResult attempt(String runbook, List<TestClusterNode> inventory, String... values) throws IOException {
+        var result = sites.apply(CliRunner.shippedRunbook(runbook + ".yml"), inventory, values);
+        System.out.println(runbook + ".yml: exit status " + result.exitCode() + " after "
+                + result.elapsed().toSeconds() + " s");
+        return result;
+    }
+
+    private void checkCluster(List<TestClusterNode> expected) throws IOException {
+        var fleet = sites.newSite();
+        ledger.assertMatches(fleet, expected);
+        for (var host : expected) {
+            assertThat(oldLedger.readStored(fleet, host))
+                    .as("the restored writes on %s", host)
+                    .isEqualTo(restoredWrites);
+        }
+        assertThat(fleet.runEtcdctl(expected.getFirst(), "member", "list")
+                        .requireSuccess("list the members")
+                        .lines())
+                .allMatch(line -> line.contains(", started, ") && line.endsWith(", false"))
+                .map(line -> line.split(", ", -1)[2])
+                .containsExactlyInAnyOrderElementsOf(
+                        expected.stream().map(TestClusterNode::name).toList());
+        sites.assertNoPrivateKeyLeaked();
+    }
+}
