@@ -68,7 +68,7 @@ class RunbookCatalogTest {
 
         assertThat(listShippedRunbooks().stream().filter(name -> !completed.contains(name)))
                 .as("runbooks that no test of ./test --all completes; add a stage with @Completes to a life test")
-                .containsExactly("move-control-plane"); // Only NewSiteStackedTest completes it.
+                .isEmpty();
     }
 
     private static boolean isInFullSuite(Class<?> type, Method method) {

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Takes one kubeadm cluster through runbooks that cannot run under systemd, while a client writes. After each
- * runbook, every member must have the acknowledged writes.
+ * Takes one kubeadm cluster through the runbooks that cannot run under systemd, while a client writes. After each
+ * runbook, every member must have the acknowledged writes. Each stage needs the stages before it.
  *
  * <p>The first stage destroys the original site, which is therefore a small cluster of its own and not the shared one.
  */
@@ -48,10 +48,13 @@ class KubeadmLifeTest implements CompletionCheck.Subject {
     private Set<Long> restoredWrites;
     private WriteLedger ledger;
 
+    /** The hosts of the control plane after the last runbook that has passed its check. */
+    private List<TestClusterNode> members = List.of();
+
     @BeforeAll
     void startSites(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        sites = new SiteMigrationFixture(directory, 1);
+        sites = new SiteMigrationFixture(directory, 3);
         hosts = sites.newSite().nodes();
     }
 
@@ -102,11 +105,40 @@ class KubeadmLifeTest implements CompletionCheck.Subject {
         checkCluster(one);
     }
 
+    @Test
+    @Order(2)
+    @Completes("add-member")
+    void addsSecondHost() throws IOException {
+        requireMembers(hosts.subList(0, 1));
+
+        attempt("add-member", hosts.subList(0, 2), "member=new2").expect(ExitCode.DONE);
+
+        sites.assertRestored(hosts.subList(0, 2));
+        checkCluster(hosts.subList(0, 2));
+    }
+
+    @Test
+    @Order(3)
+    @Completes("move-control-plane")
+    void movesFirstHostToNewHost() throws IOException {
+        requireMembers(hosts.subList(0, 2));
+        hosts.forEach(host -> SiteMigrationFixture.resolveEndpoint(host, hosts.get(1)));
+
+        attempt("move-control-plane", hosts.subList(0, 3), "old_host=new1", "member=new3")
+                .expect(ExitCode.DONE);
+
+        checkCluster(hosts.subList(1, 3));
+    }
+
     private CliResult attempt(String runbook, List<TestClusterNode> inventory, String... values) throws IOException {
         var result = sites.apply(CliRunner.shippedRunbook(runbook + ".yml"), inventory, values);
         System.out.println(runbook + ".yml: exit status " + result.exitCode() + " after "
                 + result.elapsed().toSeconds() + " s");
         return result;
+    }
+
+    private void requireMembers(List<TestClusterNode> expected) {
+        assertThat(members).as("the members that the previous stage has left").isEqualTo(expected);
     }
 
     private void checkCluster(List<TestClusterNode> expected) throws IOException {
@@ -125,5 +157,6 @@ class KubeadmLifeTest implements CompletionCheck.Subject {
                 .containsExactlyInAnyOrderElementsOf(
                         expected.stream().map(TestClusterNode::name).toList());
         sites.assertNoPrivateKeyLeaked();
+        members = expected;
     }
 }

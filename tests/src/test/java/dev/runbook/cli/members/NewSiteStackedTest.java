@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Tests moving a control plane to hosts with other names and addresses, from a backup and while it runs. */
+/** Tests failures and membership changes of a control plane that is restored on new hosts. */
 @Tag("fleet")
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
@@ -31,8 +31,8 @@ class NewSiteStackedTest {
     private Path directory;
 
     @Test
-    void restoresClusterOnOneHostThenAddsReplacesAndRemovesMembers() throws Exception {
-        try (var sites = new SiteMigrationFixture(directory, 4)) {
+    void restoresClusterOnOneHostThenAddsAndRemovesMembers() throws Exception {
+        try (var sites = new SiteMigrationFixture(directory, 3)) {
             var fleet = sites.newSite();
             var hosts = fleet.nodes();
             var one = hosts.subList(0, 1);
@@ -51,13 +51,10 @@ class NewSiteStackedTest {
 
             hosts.forEach(host -> SiteMigrationFixture.resolveEndpoint(host, hosts.get(1)));
             startWriter(hosts.get(1));
-            sites.apply(CliRunner.shippedRunbook("move-control-plane.yml"), hosts, "old_host=new1", "member=new4")
+            sites.apply(CliRunner.shippedRunbook("remove-member.yml"), hosts, "member=new3")
                     .expect(ExitCode.DONE);
-            assertThat(listMembers(fleet, hosts.get(1))).hasLineCount(3).contains("new2", "new3", "new4");
-            sites.apply(CliRunner.shippedRunbook("remove-member.yml"), hosts.subList(1, 4), "member=new3")
-                    .expect(ExitCode.DONE);
-            assertThat(listMembers(fleet, hosts.get(1))).hasLineCount(2).contains("new2", "new4");
-            assertNoWriteIsLost(fleet, hosts.get(1), hosts.getLast());
+            assertThat(listMembers(fleet, hosts.get(1))).hasLineCount(2).contains("new1", "new2");
+            assertNoWriteIsLost(fleet, hosts.get(1), hosts.getFirst());
         }
     }
 
