@@ -94,8 +94,8 @@ class LoginRefusedTest {
             }
             throw new LoginRejectedException("cp1 does not let root in", "");
         };
-        var settings = new ShellSettings(
-                directory + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofSeconds(4));
+        var settings = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(1))
+                .withReconnectTimeout(Duration.ofSeconds(4));
         var node =
                 new RemoteShellNode("cp1", "root", new PrivilegeEscalation.NoPrivilegeEscalation(), opener, settings);
         var query = List.<HostQuery>of(new HostQuery.HostIdentityQuery());
