@@ -50,6 +50,35 @@ class BuildRulesTest {
         }
     }
 
+    /** In a condition, a missing function only counts as false, and ShellCheck takes it for a program. */
+    @Test
+    void definesEveryShellFunctionThatScriptsCall() throws IOException {
+        var code = new StringBuilder();
+        for (var module : listModules(CliRunner.home())) {
+            var root = module.resolve("src/main/resources");
+            if (Files.isDirectory(root)) {
+                try (var files = Files.walk(root)) {
+                    for (var file : files.filter(path -> path.toString().endsWith(".sh"))
+                            .toList()) {
+                        code.append(Files.readString(file).replaceAll("(?m)^\\s*#.*", ""));
+                    }
+                }
+            }
+        }
+        var names = findNames("\\b((?:rb|system)_\\w*[a-z0-9])\\b", code);
+        var functions = findNames("(\\w+)\\(\\) [{(]", code);
+        names.removeAll(findNames("\\$\\{?#?(\\w+)", code));
+        names.removeAll(findNames("(\\w+)=", code));
+
+        assertThat(names).contains("rb_refuse").isSubsetOf(functions);
+    }
+
+    private static Set<String> findNames(String regex, CharSequence code) {
+        var names = new TreeSet<String>();
+        Pattern.compile(regex).matcher(code).results().forEach(match -> names.add(match.group(1)));
+        return names;
+    }
+
     /** Returns the concrete classes that have the tag on the class or on a method, or inherit it. */
     private static Set<String> findThoroughClasses() throws IOException {
         var sources = new TreeMap<Path, String>();

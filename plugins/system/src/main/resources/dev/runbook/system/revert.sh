@@ -10,7 +10,7 @@ system_is_directory() { # path
 
 # Succeeds if no other user can rename anything in or above the working directory.
 system_is_protected() {
-    ! rb_is_shared_directory . && ! rb_has_shared_ancestor
+    ! rb_is_shared_directory . && ! rb_is_replaceable "$PWD"
 }
 
 # Enters the parent of a recorded path, and returns 1 if that directory is missing. Programs also create a directory
@@ -23,7 +23,7 @@ system_enter_parent() { # physical-path "type mode user group inode"|new|-
     if [ "$system_code" = 0 ]; then
         # shellcheck disable=SC2046,SC2086 # split into fields on purpose
         set -- "$1" $2 $(stat -c '%u %i' .)
-        if [ "$6" = "$8" ] || { [ "$4" = "$7" ] && [ "$7" != 0 ]; } || ! rb_has_shared_ancestor; then return 0; fi
+        if [ "$6" = "$8" ] || { [ "$4" = "$7" ] && [ "$7" != 0 ]; } || ! rb_is_replaceable "$PWD"; then return 0; fi
     fi
     rb_fail "cannot restore $1, because its directory has been replaced with a link or another directory since the step." \
         "Move the original directory back, and then continue the rollback"
