@@ -108,6 +108,6 @@ class SystemCommandsTest extends FakeCommandsTestBase {
         installFakeCommand("sync", "echo 'sync (uutils coreutils) 0.12.0'");
         open();
         execute(new FileAction.CreateDirectory(directory + "/made", new PathAttributes("0700", 0, 0)));
-        assertThat(recordedCalls()).contains("/sync -d " + directory + "\n");
+        assertThat(recordedCalls()).contains("/sync -d .\n");
     }
 }

@@ -582,14 +582,21 @@ rb_undo_recorded_change() {
     rb_delete_record
 }
 
-rb_delete_record() {
+# A staged directory is empty. One that is not empty was given that name by another user.
+rb_delete_staged_paths() {
+    rb_enter_recorded_parent "$rb_staging_prefix" || return 0
     set +f
-    if [ -n "$rb_staging_prefix" ] && rb_enter_recorded_parent "$rb_staging_prefix"; then
-        # A staged directory is empty. One that is not empty was given that name by another user.
-        for rb_item in "$rb_leaf".*; do
-            if [ -d "$rb_item" ] && [ ! -L "$rb_item" ]; then rmdir --ignore-fail-on-non-empty -- "$rb_item"; else rm -f -- "$rb_item"; fi
-        done
-    fi
+    for rb_item in "$rb_leaf".*; do
+        if [ -d "$rb_item" ] && [ ! -L "$rb_item" ]; then
+            rmdir --ignore-fail-on-non-empty -- "$rb_item"
+        elif rb_exists "$rb_item"; then
+            rm -f -- "$rb_item"
+        fi
+    done
+}
+
+rb_delete_record() {
+    [ -z "$rb_staging_prefix" ] || (rb_delete_staged_paths)
     # The record goes first, because it would be misread without the holding directory.
     if [ "$rb_held" = "$rb_holding" ]; then
         rm -rf --one-file-system -- "$rb_record" "$rb_record.attributes" "$rb_holding" "$rb_record.holding"
