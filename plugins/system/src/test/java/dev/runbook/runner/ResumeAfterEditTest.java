@@ -46,6 +46,15 @@ class ResumeAfterEditTest extends LocalShellsTestBase {
     }
 
     @Test
+    void refusesEditBehindLinkedSubdirectory() throws Exception {
+        runShell("mkdir tree/conf real && echo new >tree/conf/g && echo old >real/g && ln -s ../real app/conf");
+        run = apply("steps: [" + STOP + COPY_TREE + "]").run();
+        editLater("touch fixed; echo edit >>real/g");
+
+        assertRefused("app/conf/g was edited");
+    }
+
+    @Test
     void refusesToRemoveDirectoryIntoWhichOldFileWasMoved() throws Exception {
         run = apply("steps: [" + STOP + "{hosts: a, file: {path: DIR/app, state: absent}}]")
                 .run();

@@ -261,7 +261,8 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                 edits.add(new Edit(path, step, true, true));
                 continue;
             }
-            var changes = trees.query(List.of(new RecentChangeQuery(claim.run(), path, RecentChangeQuery.Scope.FILE)))
+            var changes = trees.query(
+                            List.of(new RecentChangeQuery(claim.run(), path, RecentChangeQuery.Scope.FILE, "")))
                     .getFirst();
             if (!changes.names().isEmpty() && !progress.explainsRecentChange(path, changes.lastAction())) {
                 edits.add(progress.toEdit(path, step, changes.lastAction()));

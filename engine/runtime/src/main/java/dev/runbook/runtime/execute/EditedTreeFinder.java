@@ -82,11 +82,15 @@ record EditedTreeFinder(Node node, String run, Duration timeout) {
                 ? action.streamEffects(Effect.WritesIntoDirectory.class)
                         .map(write -> new Target(
                                 index,
-                                new RecentChangeQuery(run, join(write.directory(), write.name()), Scope.LINKED_TREE),
+                                new RecentChangeQuery(
+                                        run,
+                                        join(write.directory(), write.name()),
+                                        Scope.LINKED_TREE,
+                                        write.source().orElse("")),
                                 write.source()))
                 : action.streamEffects(Effect.DiscardsContent.class)
                         .map(effect -> new Target(
-                                index, new RecentChangeQuery(run, effect.path(), Scope.TREE), Optional.empty()));
+                                index, new RecentChangeQuery(run, effect.path(), Scope.TREE, ""), Optional.empty()));
     }
 
     private static String join(String directory, String name) {

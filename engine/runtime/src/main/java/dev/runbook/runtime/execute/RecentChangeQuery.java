@@ -13,8 +13,10 @@ import java.util.Locale;
  * Finds the paths that have changed since the last changing action of a run on the host. The host compares two of its
  * own timestamps, so the controller's clock does not matter. The result is a {@link HostQueryResult.NameList}, which
  * {@link Changes#of} reads.
+ *
+ * @param source the directory or archive that an action writes into the path, or an empty string
  */
-record RecentChangeQuery(String run, String path, Scope scope) implements PluginQuery {
+record RecentChangeQuery(String run, String path, Scope scope, String source) implements PluginQuery {
     private static final ShellScript SCRIPT = ShellScript.of(RecentChangeQuery.class, "edits.sh");
 
     enum Scope {
@@ -52,7 +54,8 @@ record RecentChangeQuery(String run, String path, Scope scope) implements Plugin
                 "edits_list_changes",
                 run,
                 path,
-                scope.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+                scope.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                source);
     }
 
     @Override

@@ -4,7 +4,7 @@
 # Then prints the paths that have changed since that action ended, or since it began if it has not ended. The paths are
 # relative to the given path, which is itself printed as an empty name.
 # shellcheck disable=SC2154 # rb_root belongs to the engine's library
-edits_list_changes() { # run path file|tree|linked-tree
+edits_list_changes() { # run path file|tree|linked-tree [source]
     edits_verdict=$rb_root/runs/$1/verdict
     read -r _ edits_result _ <"$edits_verdict"
     if [ "$edits_result" != begun ]; then
@@ -17,18 +17,33 @@ edits_list_changes() { # run path file|tree|linked-tree
     case $3 in
         file) find -H "$2" -maxdepth 0 -cnewer "$edits_verdict" -printf '\0' ;;
         tree) if [ -d "$2" ] || [ -L "$2" ]; then edits_search_tree -P "$2"; fi ;;
-        *) if [ -e "$2" ]; then edits_search_tree -H "$2"; fi ;;
+        *) if [ -e "$2" ]; then edits_search_tree -H "$2" && edits_search_linked_directories "$2" "${4:-}"; fi ;;
     esac
+}
+
+# A copy writes through a link that stands in place of a directory of its source. An archive does so only within the
+# destination.
+edits_search_linked_directories() { # path source
+    edits_top=$(realpath -- "$1")
+    find -H "$1" -mindepth 1 -ignore_readdir_race -type d \( -path /proc -o -path /sys -o -path /dev -o ! -readable \
+        -o ! -executable \) -prune -o -type l -xtype d -printf '%P\n' | while IFS= read -r edits_name; do
+        if [ ! -d "$2" ]; then
+            case $(realpath -- "$1/$edits_name") in "${edits_top%/}"/*) ;; *) continue ;; esac
+        elif [ ! -d "$2/$edits_name" ]; then
+            continue
+        fi
+        edits_search_tree -H "$1/$edits_name" "$(printf '%s/' "$edits_name" | sed 's/[%\\]/&&/g')"
+    done
 }
 
 # Unlike the modification time, the change time also reveals a file that was moved into place or copied with its times.
 # A directory counts only if it was moved or got other attributes, and not for its entries.
-edits_search_tree() { # link-option path
+edits_search_tree() { # link-option path [prefix-as-format]
     find "$1" "$2" -ignore_readdir_race \
         -type d \( -name '.runbook-*' -o -samefile "$rb_root" -o -path /proc -o -path /sys -o -path /dev \
         -o ! -readable -o ! -executable \) -prune -o \
         \( -type f -o -type l -o -type d ! -newer "$edits_verdict" ! -samefile "$2" \) \
-        -cnewer "$edits_verdict" -printf '%P\0'
+        -cnewer "$edits_verdict" -printf "${3:-}%P\\0"
 }
 
 # Prints the paths in a directory or an archive. Fails if they cannot be listed completely.
