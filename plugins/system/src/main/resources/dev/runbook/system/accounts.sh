@@ -63,13 +63,17 @@ system_restore_account_files() { # snapshot
 system_restore_account_file() ( # snapshot path
     # The tools of the shadow suite use this lock file, and break the lock if its process has ended.
     system_tries=15
-    until (set -C && printf '%s' $$ >"$2.lock") 2>/dev/null; do
+    # On a full disk, an empty lock file would remain, and those tools never break a lock without a process ID.
+    system_lock=$2.$$
+    trap 'rm -f -- "$system_lock"' EXIT
+    printf '%s' $$ >"$system_lock" || rb_fail "cannot write $system_lock. Is its file system full?"
+    until ln -T -- "$system_lock" "$2.lock" 2>/dev/null; do
         [ $((system_tries -= 1)) != 0 ] || rb_fail "cannot create the lock file $2.lock"
         sleep 1
         [ -d "/proc/$(tr -dc 0-9 <"$2.lock")/fd" ] || rm -f -- "$2.lock"
     done
     system_lock=$2.lock
-    trap 'rm -f -- "$system_lock"' EXIT
+    rm -- "$2.$$"
     rb_enter_recorded_parent "$2"
     # An entry that the step created must go, even if somebody has edited it since.
     if awk -F : 'FILENAME == ARGV[1] { old[$1]; next } FILENAME == ARGV[2] { lines[$0]; if (!($1 in old)) created[$1]; next }
@@ -91,7 +95,7 @@ system_merge_account_file() { # snapshot path; reads the current file
     case $2 in /etc/group | /etc/gshadow) system_adopted=$(system_list_adopted_groups "$1" | paste -s -d ,) ;; esac
     [ -z "$system_adopted" ] || system_note "The group $system_adopted stays, because it has become the primary group of a user."
     system_removed=$(awk -F : 'FILENAME == ARGV[1] { exists[$1]; next } !($1 in exists) { print $1 }' /etc/passwd "$1/old/etc/passwd" | paste -s -d ,)
-    ADOPTED=$system_adopted REMOVED=$system_removed awk -F : -v OFS=: -v file="$2" '
+    ADOPTED=$system_adopted REMOVED=$system_removed NOTES=$system_record/notes awk -F : -v OFS=: -v file="$2" -v kind="$system_kind" '
         function has(list, member) { return index("," list ",", "," member ",") }
         function revert_members(was, became, is,    all, count, i, result) {
             count = split(was "," is, all, ",")
@@ -105,6 +109,8 @@ system_merge_account_file() { # snapshot path; reads the current file
         function print_removed_after(key) {
             while ((key in following) && !((key = following[key]) in new) && !(key in current) && !printed[key]++) {
                 $0 = old[key]
+                if (kind == "package" && file == "/etc/passwd")
+                    print "The user " $1 " was removed while the package manager ran, and has been restored." >>ENVIRON["NOTES"]
                 if (file ~ /group|gshadow/ && $4 != "") $4 = revert_members($4, "", "")
                 print
             }
@@ -119,6 +125,8 @@ system_merge_account_file() { # snapshot path; reads the current file
             for (field = 2; field <= NF; field++) {
                 if (field == 4 && file ~ /group|gshadow/) $field = revert_members(old_fields[4], new_fields[4], $4)
                 else if ($field "" == new_fields[field] "") $field = old_fields[field]
+                else if (old_fields[field] "" != new_fields[field] "" && $field "" != old_fields[field] "")
+                    print "The entry of " $1 " in " file " was changed again after the step, and keeps that change." >>ENVIRON["NOTES"]
             }
         }
         { current[key] = $0; order[++lines] = key }

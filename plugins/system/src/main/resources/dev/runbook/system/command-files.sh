@@ -106,8 +106,12 @@ system_restore_command_entry() { # entry
     fi
 }
 
-# Writing in place also restores the file's other hard links, and works for a mounted file. A new owner could write too.
+# Writing in place also restores the file's other hard links, and works for a mounted file. Whoever got access from the
+# command may still have the file open, and could then read or change the original content.
 system_write_in_place() { # entry
+    # shellcheck disable=SC2046 # split into fields on purpose
+    set -- "$1" $(stat -c '%a %g' -- "$1/original") $(rb_stat_entry '%a %g' "$rb_pinned")
+    [ $((0$4 & ~0$2 & 066)) = 0 ] && { [ "$3" = "$5" ] || [ $((0$4 & 060)) = 0 ]; } || return 1
     [ "$(system_print_file_identity "$rb_pinned")" = "$(cat "$1/identity")" ] &&
         cp --preserve=all -T -- "$1/original" "$rb_pinned" 2>/dev/null && sync "$rb_pinned"
 }

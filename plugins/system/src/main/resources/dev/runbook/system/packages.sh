@@ -190,11 +190,11 @@ system_require_recorded_versions() {
             "Remove the package or install the version of the step, and then continue the rollback"
 }
 
-# The package manager silently replaces an edited file that is not a configuration file, and a new file at a path that
-# only the old version has.
+# The package manager silently replaces or purges an edited file, and replaces a new file at a path that only the old
+# version has.
 system_retain_edited_package_files() {
     {
-        system_manager verify $(system_select unpacked) | sed -n 's,^..5[^ ]*  *\([^c/] \)\{0\,1\}/,/,p'
+        system_manager verify $(system_select unpacked) | sed -n 's,^..5[^ ]*  *\([^/] \)\{0\,1\}/,/,p'
         grep -vxF -f "$system_record/new-files" "$system_record/old-files" || :
     } | while IFS= read -r system_path; do
         # The snapshot covers /etc.

@@ -23,7 +23,13 @@ system_enter_parent() { # physical-path "type mode user group inode"|new|-
     if [ "$system_code" = 0 ]; then
         # shellcheck disable=SC2046,SC2086 # split into fields on purpose
         set -- "$1" $2 $(stat -c '%u %i' .)
-        if [ "$6" = "$8" ] || { [ "$4" = "$7" ] && [ "$7" != 0 ]; } || ! rb_is_replaceable "$PWD"; then return 0; fi
+        if ! rb_is_replaceable "$PWD"; then return 0; fi
+        if [ "$2" = old ]; then
+            # A saved file must not return to a directory that is more open than the one that it came from.
+            if [ "$4" = "$6" ] && { [ "$4" != 0 ] || [ "$3 $5" = "$(stat -c '%a %g' .)" ]; }; then return 0; fi
+        elif [ "$6" = "$8" ] || { [ "$4" = "$7" ] && [ "$7" != 0 ]; }; then
+            return 0
+        fi
     fi
     rb_fail "cannot restore $1, because its directory has been replaced with a link or another directory since the step." \
         "Move the original directory back, and then continue the rollback"
@@ -123,8 +129,8 @@ system_settle_later_data() { # snapshot
             if (($1 in owner) && owner[$1] == a[3]) next
             if (($1 in recorded) && (recorded[$1] == "any" || recorded[$1] == a[5])) next
             for (parent = $1; sub(/\/[^\/]*$/, "", parent) && !(parent in from);) continue
-            # A link of root would be trusted.
-            if ((parent in from) && from[parent] == a[3] && (a[1] != "l" || to[parent] != 0)) {
+            # The owner of a link decides whether a step follows it.
+            if ((parent in from) && from[parent] == a[3] && a[1] != "l") {
                 print $1, a[1] " " a[2] " " to[parent] " " (a[4] == from_group[parent] ? to_group[parent] : a[4]), $3
             } else if ((a[3] in removed) && $2 != "content" && !($1 in owner)) {
                 print $1, "-", $3
@@ -132,7 +138,17 @@ system_settle_later_data() { # snapshot
         }' "$1/users" "$1/before" "$1/changes" "$1/now" | sort >"$1/later"
     while IFS=$system_tab read -r system_path system_old system_new; do
         rb_enter_recorded_parent "$system_path" || continue
-        if [ "$system_old" = - ]; then system_move_away; else system_restore_attributes; fi
+        if [ "$system_old" = - ]; then
+            system_move_away
+            continue
+        fi
+        # shellcheck disable=SC2086 # split into fields on purpose
+        set -- "$1" $system_old
+        if [ "$4" = 0 ]; then
+            system_old="$2 $(printf %o $((0$3 & ~022))) $4 $5"
+            system_note "$rb_path was written by another account after the step, and now belongs to root."
+        fi
+        system_restore_attributes
     done <"$1/later"
 }
 
@@ -166,6 +182,7 @@ system_restore_changed_paths() { # snapshot
             continue
         fi
         case $system_class/$system_old/${system_new%% *} in
+            content/d*/d) if system_was_recreated; then system_restore_directory "$1"; else system_restore_attributes; fi ;;
             */d*/d) system_restore_attributes ;;
             content/d* | names/d*) system_restore_directory "$1" ;;
             content/*) system_restore_file "$1" ;;
@@ -174,10 +191,18 @@ system_restore_changed_paths() { # snapshot
     done <"$1/changes"
 }
 
+# Succeeds if the directory got another inode during the step, in a place where another user can have caused that.
+system_was_recreated() {
+    [ "$(echo "$system_old" | cut -d ' ' -f 5)" != "$(echo "$system_new" | cut -d ' ' -f 5)" ] && ! system_is_protected
+}
+
 system_restore_directory() { # snapshot
     if system_is_directory "$rb_leaf"; then
-        if system_is_protected; then system_apply_old_attributes "$rb_leaf"; fi
-        return 0
+        if system_is_protected; then
+            system_apply_old_attributes "$rb_leaf"
+            return 0
+        fi
+        [ "$(stat -c %u -- "$rb_leaf")" != "$(echo "$system_old" | cut -d ' ' -f 3)" ] || return 0
     fi
     if system_is_as_left "$1"; then rm -f -- "$rb_leaf"; else system_move_away; fi
     system_enter_new_directory "$rb_leaf"
@@ -205,6 +230,10 @@ system_restore_file() { # snapshot
         return 0
     fi
     rb_install_copy "$1/old$system_path"
+    # The listings cannot tell the work of a package's script from that of an administrator at the same time.
+    if [ "$system_kind $system_owner $system_new" = 'package shared -' ] && [ "${system_old%% *}" = f ]; then
+        system_note "$rb_path was removed while the package manager ran, and has been restored."
+    fi
 }
 
 system_keep_later_version() { # snapshot
@@ -234,6 +263,15 @@ system_restore_attributes() {
     rb_with_pinned_entry system_restore_pinned_attributes
 }
 
+# Succeeds if system_uid and system_gid are the earlier IDs of the account of a user step. That step changes the IDs of
+# an account, but not who is behind it.
+system_is_for_same_account() {
+    [ "$system_kind" = user ] && [ -f "$system_record/1/old/etc/passwd" ] &&
+        cut -d : -f 1,3,4 "$system_record/1/old/etc/passwd" | grep -qxF -e "$system_opt_name:$system_uid:$system_gid" &&
+        cut -s -d : -f 1,3 "$system_record/1/old/etc/passwd" "$system_record/1/new/etc/passwd" 2>/dev/null |
+        grep -qxF -e "$system_opt_name:$system_now_uid"
+}
+
 system_restore_pinned_attributes() {
     read -r _ system_mode system_uid system_gid _ <<END
 $system_old
@@ -252,6 +290,14 @@ END
         system_note_later_change
         return 0
     fi
+    if [ "$system_new_uid" != "$system_uid" ] && ! rb_is_trusted_user "$system_new_uid" && ! system_is_for_same_account; then
+        # A user to whom the step gave the path must not keep access to it.
+        [ "$system_now_mode $system_now_gid" = "$system_new_mode $system_new_gid" ] ||
+            system_note "$rb_path had mode $system_now_mode and group $system_now_gid after the step. The rollback has restored both."
+        [ "$system_type" = l ] || ! rb_has_acl "$rb_pinned" ||
+            system_note "$rb_path has an ACL, which user ID $system_new_uid could change. It was not restored."
+        system_new_mode=$system_now_mode system_new_gid=$system_now_gid
+    fi
     if [ "$system_now_gid" != "$system_new_gid" ] && [ "$system_now_gid" != "$system_gid" ]; then
         system_gid=$system_now_gid
         system_note "The group of $rb_path was changed after the step, and stays."
@@ -260,9 +306,9 @@ END
         system_mode=$system_now_mode
         system_note "The mode of $rb_path was changed after the step, and stays."
     fi
-    # A user step changes the ID of an account, but not who is behind it.
-    if [ "$system_type" = f ] && [ $((0$system_mode & 06000)) != 0 ] && [ "$system_kind" != user ] &&
-        { [ "$system_now_uid" != "$system_uid" ] || [ $(((0$system_new_mode | 0$system_now_mode) & 022)) != 0 ]; }; then
+    if [ "$system_type" = f ] && [ $((0$system_mode & 06000)) != 0 ] && ! system_is_for_same_account &&
+        { [ "$system_now_uid" != "$system_uid" ] || ! rb_is_trusted_user "$system_now_uid" ||
+            [ $(((0$system_new_mode | 0$system_now_mode) & 022)) != 0 ]; }; then
         system_mode=$(printf %o $((0$system_mode & 01777)))
         system_note "$rb_path did not get its setuid or setgid bit back, because another account could write to the file."
     fi

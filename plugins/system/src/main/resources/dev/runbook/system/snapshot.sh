@@ -115,7 +115,8 @@ system_close_last_snapshot() {
 # - the path and its class
 # - "own" or "shared". Without the second listing, only own paths are reverted, and they are marked as "unsure"
 # - the attributes before and after the program, or "-" for a missing path
-# - the attributes of the parent directory, "new" if the program created it, or "-" if the program removed it
+# - the attributes of the parent directory, "new" if the program created it, or "-" if the program removed it.
+#   For a saved file whose directory has changed, this field is "old mode user group"
 system_compare_listings() { # snapshot current-listing
     if [ -e "$1/after" ]; then set -- "$1" "$2" after; else set -- "$1" "$2" now; fi
     if [ "$3" = after ]; then touch -r "$1/after" "$1/ended"; else touch -r "$1/before" "$1/ended"; fi
@@ -132,7 +133,13 @@ system_compare_listings() { # snapshot current-listing
             parent = path
             sub(/\/[^\/]*$/, "", parent)
             if (parent == "") parent = "/"
-            print path, class[path], owner(path), was, is, (!(parent in new) ? "-" : (parent in old) ? new[parent] : "new")
+            state = !(parent in new) ? "-" : (parent in old) ? new[parent] : "new"
+            if (class[path] == "content" && was != "-" && (parent in old) && old[parent] != state) {
+                split(old[parent], earlier, " ")
+                # An inode number is reused, so it does not prove that the directory is the same.
+                state = "old " earlier[2] " " earlier[3] " " earlier[4]
+            }
+            print path, class[path], owner(path), was, is, state
         }
         FILENAME == ARGV[1] { own[$1]; next }
         seen[FILENAME, $1]++ { next }
