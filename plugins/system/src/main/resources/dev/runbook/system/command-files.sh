@@ -113,5 +113,5 @@ system_write_in_place() { # entry
     set -- "$1" $(stat -c '%a %g' -- "$1/original") $(rb_stat_entry '%a %g' "$rb_pinned")
     [ $((0$4 & ~0$2 & 066)) = 0 ] && { [ "$3" = "$5" ] || [ $((0$4 & 060)) = 0 ]; } || return 1
     [ "$(system_print_file_identity "$rb_pinned")" = "$(cat "$1/identity")" ] &&
-        cp --preserve=all -T -- "$1/original" "$rb_pinned" 2>/dev/null && sync "$rb_pinned"
+        cp --preserve=all --no-preserve=links -T -- "$1/original" "$rb_pinned" 2>/dev/null && sync "$rb_pinned"
 }

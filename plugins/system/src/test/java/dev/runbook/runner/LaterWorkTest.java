@@ -47,6 +47,18 @@ class LaterWorkTest extends LocalShellsTestBase {
     }
 
     @Test
+    void restoresOtherHardLinksOfFileThatCommandChanged() throws Exception {
+        var file =
+                Files.writeString(Files.createDirectory(directory.resolve("d")).resolve("file"), "old");
+        var other = Files.createLink(directory.resolve("other"), file);
+
+        rollBackAfter(1, () -> assertThat(other).content().isNotEqualTo("old"));
+
+        assertThat(other).hasContent("old");
+        assertThat(Files.isSameFile(file, other)).isTrue();
+    }
+
+    @Test
     void followsNoLinkInPlaceOfDirectory() throws Exception {
         var parent = Files.createDirectory(directory.resolve("d"));
         var other =
