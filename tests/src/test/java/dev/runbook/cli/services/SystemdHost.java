@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A host with real systemd. Runbooks run in the test's process, because starting a JVM takes longer than most runs. */
 record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
@@ -113,16 +114,16 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
             throw new AssertionError("the runbook is invalid: " + planned);
         }
         try (plan) {
-            var details = new StringBuffer();
+            var details = new CopyOnWriteArrayList<String>();
             RunListener listener = event -> {
                 if (event instanceof RunEvent.UndoEnded ended
                         && ended.result() instanceof ActionResult.SuccessResult success) {
-                    success.note().ifPresent(details::append);
+                    success.note().ifPresent(details::add);
                 }
             };
             var result = engine.apply(plan, listener);
             for (var recovery : recoveries) {
-                details.append(result.outcome());
+                details.add(result.outcome().toString());
                 exec(recovery.work());
                 var run = engine.findRun(result.run());
                 result = recovery.isResume()
@@ -134,7 +135,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
                     .flatMap(step -> step.actionsByHost().values().stream())
                     .mapToLong(List::size)
                     .sum();
-            return new Result(toEnding(outcome), details.append(outcome).toString(), actions);
+            return new Result(toEnding(outcome), String.join("", details) + outcome, actions);
         }
     }
 
