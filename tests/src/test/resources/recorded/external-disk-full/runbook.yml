@@ -13,7 +13,8 @@ name: Restore etcd on every member
 hosts: etcd
 
 inputs:
-  snapshot: {type: path, description: 'Local snapshot file, as created by `etcdctl snapshot save`'}
+  snapshot: {type: path, from: replay.yml, from_if: until, description: 'Local snapshot file, as created by `etcdctl snapshot save`'}
+  until: {type: string, default: '', description: 'Also restore the writes after the snapshot, up to a revision, a time with an offset, or `latest`'}
   allow: {type: list, default: [], description: 'Codes of pre-flight problems to accept, as shown in the error messages'}
   skip_hash_check: {type: bool, default: false, description: 'Accept a copy of member/snap/db, which has no checksum and may lack the latest writes'}
   share: {type: bool, default: true, description: 'Let hosts download a large snapshot directly from S3, or over TLS from the first host that receives it'}
