@@ -165,8 +165,18 @@ class PlantedLinksTest extends LocalShellsTestBase {
     }
 
     @Test
-    void dropsAclOfFileThatIsTakenFromAnotherUser() throws Exception {
-        shell(AS_ACCOUNT + " setfacl -m u:65534:r home/d/f");
+    void keepsAclThatGivesPreviousOwnerNothing() throws Exception {
+        shell("setfacl -m u:1234:r home/d/f");
+
+        run("copy: {dest: DIR/home/d/f, content: new, owner: root}");
+
+        assertThat(shell("getfacl -cn home/d/f")).contains("user:1234:r--");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"u", "g"})
+    void dropsAclThatGivesPreviousOwnerAccess(String kind) throws Exception {
+        shell(AS_ACCOUNT + " setfacl -m " + kind + ":65534:r home/d/f");
 
         run("copy: {dest: DIR/home/d/f, content: new, owner: root, group: root, mode: '0640'}");
 

@@ -421,7 +421,7 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|bas
         # The attributes follow the content, because a write clears the capabilities.
         # A file that the step takes away from another user must not keep an ACL by which that user can still read it.
         rb_kept=all
-        if [ "${4:-$rb_old_uid}" != "$rb_old_uid" ] && ! rb_is_trusted_user "$rb_old_uid" && rb_has_acl "$rb_pinned"; then
+        if [ "${4:-$rb_old_uid}" != "$rb_old_uid" ] && ! rb_is_trusted_user "$rb_old_uid" && rb_has_acl_for_old_owner; then
             rb_kept=ownership
         fi
         rb_copy_attributes from "$rb_held/new" "$rb_kept"
@@ -435,6 +435,18 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|bas
     fi
     [ -z "$rb_validator" ] || rb_validate_staged_file "$7"
     if [ "$7" = secret ]; then rb_install_staged_path secret; else rb_install_staged_path public; fi
+}
+
+# Succeeds if the ACL of the pinned file names its owner or one of that user's groups, or cannot be read.
+rb_has_acl_for_old_owner() {
+    rb_has_acl "$rb_pinned" || return 1
+    rb_text=$(getfacl -cnpE -- "$rb_pinned" 2>/dev/null) || return 0
+    case $rb_text in *"user:$rb_old_uid:"*) return 0 ;; esac
+    # id fails for a user ID without an account, which has no groups.
+    for rb_item in $(id -G "$rb_old_uid" 2>/dev/null); do
+        case $rb_text in *"group:$rb_item:"*) return 0 ;; esac
+    done
+    return 1
 }
 
 # The group bits of a file with an ACL are its mask, which the group must not inherit.
