@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the free strategy, in which hosts do not wait for each other, using real shells. */
+/** Tests when hosts wait for each other, using real shells. In the free strategy, they do not wait. */
 class FreeStrategyTest {
     private static final List<String> HOSTS = List.of("cp1", "cp2", "cp3");
 
@@ -99,8 +99,25 @@ class FreeStrategyTest {
         }
     }
 
-    /** Applies a plan whose steps each run the script and create a file named after the step on the host. */
+    @Test
+    void startsNoStepBehindBarrierUntilEveryHostHasFinished() {
+        // The delay only gives the other hosts time to go ahead. A correct run passes at any speed.
+        var fail = ": >../began-$STEP; [ $HOST != cp1 ] || { sleep 1; exit 7; }";
+        assertThat(apply(2, fail, Optional.empty())).isInstanceOf(RunOutcome.RolledBackOutcome.class);
+        assertThat(directory.resolve("began-0")).exists();
+        assertThat(directory.resolve("began-1")).doesNotExist();
+    }
+
     private RunOutcome apply(int count, String script) {
+        return apply(count, script, Optional.of(0));
+    }
+
+    /**
+     * Applies a plan whose steps each run the script and create a file named after the step on the host.
+     *
+     * @param barrier the step at which the hosts last wait for each other, or empty if they wait before every step
+     */
+    private RunOutcome apply(int count, String script, Optional<Integer> barrier) {
         var steps = new ArrayList<PlannedStep>();
         for (int index = 0; index < count; index++) {
             var hosts = new LinkedHashMap<String, HostPlan>();
@@ -117,7 +134,7 @@ class FreeStrategyTest {
                     false,
                     true,
                     Optional.empty(),
-                    index == 0 ? Optional.empty() : Optional.of(0),
+                    index == 0 ? Optional.empty() : barrier,
                     Optional.empty()));
         }
         var nodes = new LinkedHashMap<String, Node>();

@@ -33,8 +33,10 @@ import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.factory.NodeFactory;
 import dev.runbook.transport.shell.script.ShellSettings;
 import dev.runbook.transport.ssh.TestSshd;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -71,7 +73,8 @@ class EtcdNodeTest {
         LocalBinaries.require("etcd", "etcdctl", "openssl");
         sshd = TestSshd.start(directory.resolve("sshd"));
         // Simulate the etcdctl variables that a login profile might set for interactive use.
-        sshd.configure("SetEnv ETCDCTL_ENDPOINTS=localhost:2379 ETCDCTL_CACERT=/ca.crt ETCDCTL_WRITE_OUT=table");
+        sshd.configure("SetEnv ETCDCTL_ENDPOINTS=localhost:2379 ETCDCTL_CACERT=/ca.crt ETCDCTL_WRITE_OUT=table"
+                + " PATH=" + installRecordingSync() + ":" + System.getenv("PATH"));
         pki = TestPki.create(directory);
         peerUrl = LocalEtcd.newPeerUrl();
         etcd = startEtcd("data", "before");
@@ -82,6 +85,19 @@ class EtcdNodeTest {
                 new ControlPlaneProbe.MemberStateProbe(access(), ExpectedMemberState.anyHealthyMember()),
                 TIMEOUT,
                 ActionExecutionPhase.FORWARD));
+    }
+
+    /**
+     * Returns a directory with a {@code sync} that records its arguments. Killing a process cannot show a missing sync,
+     * because the page cache survives.
+     */
+    private Path installRecordingSync() throws IOException {
+        var bin = Files.createDirectory(directory.resolve("bin"));
+        Files.writeString(
+                bin.resolve("sync"),
+                "#!/bin/sh\necho \"$*\" >>" + directory.resolve("synced") + "\nexec /bin/sync \"$@\"\n");
+        Files.setPosixFilePermissions(bin.resolve("sync"), PosixFilePermissions.fromString("rwxr-xr-x"));
+        return bin;
     }
 
     /**
@@ -280,6 +296,9 @@ class EtcdNodeTest {
         assertThat(execute(restore).getFirst()).isInstanceOf(ActionResult.UnchangedResult.class);
         assertThat(directory.resolve("new.part")).doesNotExist();
         assertThat(directory.resolve("wal")).isDirectory();
+        // The data reaches the disk under its temporary name, and before the marker that declares it complete.
+        assertThat(Files.readString(directory.resolve("synced")))
+                .containsPattern("-f \\S*new.part\n-f \\S*wal\n\\S*new.restored\n\\.\n");
 
         etcd.kill();
         etcd = LocalEtcd.start(
