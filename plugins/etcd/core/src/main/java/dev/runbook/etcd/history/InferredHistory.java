@@ -29,6 +29,7 @@ public final class InferredHistory implements ChangeHistory {
     private final long[] revisions;
 
     private final BitSet estimated = new BitSet();
+    private final BitSet denied = new BitSet();
 
     /** Reconstructs the history. {@code current} is a snapshot that was taken before the log was read. */
     public InferredHistory(WriteAheadLog.Span entries, Optional<SnapshotContents> current)
@@ -48,9 +49,7 @@ public final class InferredHistory implements ChangeHistory {
                 observed[toPosition(index)] = revision;
             }
         });
-        for (int position = 0; position < size; position++) {
-            outcomes[position] = applyEntry(inference, position);
-        }
+        inferOutcomes(inference);
         if (size > 0 && applied <= entries.lastIndex()) {
             inference.observe(database.orElseThrow());
             revisions[size - 1] = database.orElseThrow().revision();
@@ -59,9 +58,38 @@ public final class InferredHistory implements ChangeHistory {
         countRemainingRevisions();
     }
 
+    /**
+     * Judges each entry. If the log has every change of the users and roles, they are known throughout. Otherwise, those
+     * in the database are valid after the last change, and the earlier requests of users other than root are doubtful.
+     */
+    private void inferOutcomes(OutcomeInference inference) throws InvalidSnapshotException {
+        var logged = new AccessControl();
+        int lastChange = -1;
+        for (int position = 0; position < outcomes.length; position++) {
+            long index = entries.firstIndex() + position;
+            if (entries.getRequest(index) instanceof WalRequest.ChangeAccess change) {
+                logged.apply(entries.getHeader(index), change, inference::listKeysOfLease);
+                lastChange = position;
+            }
+        }
+        var stored = database.isPresent() ? new AccessControl(database.get()) : logged;
+        boolean isComplete = stored.revision() == logged.revision();
+        var access = isComplete ? new AccessControl() : stored;
+        for (int position = 0; position < outcomes.length; position++) {
+            long index = entries.firstIndex() + position;
+            var header = entries.getHeader(index);
+            boolean isKnown = isComplete || position > lastChange;
+            denied.set(
+                    position, isKnown && !access.apply(header, entries.getRequest(index), inference::listKeysOfLease));
+            var outcome = applyEntry(inference, position);
+            outcomes[position] =
+                    outcome == Outcome.CHANGE && !isKnown && !access.isRoot(header) ? Outcome.DOUBTFUL : outcome;
+        }
+    }
+
     private Outcome applyEntry(OutcomeInference inference, int position) {
         long index = entries.firstIndex() + position;
-        return inference.apply(index, entries.getRequest(index));
+        return denied.get(position) ? Outcome.NO_CHANGE : inference.apply(index, entries.getRequest(index));
     }
 
     private int toPosition(long index) {

@@ -7,6 +7,7 @@ import dev.runbook.etcd.snapshot.SnapshotFile.SnapshotContents;
 import dev.runbook.etcd.store.MvccKeyValue;
 import dev.runbook.etcd.wal.WalRequest;
 import dev.runbook.etcd.wal.WalRequest.Administrative;
+import dev.runbook.etcd.wal.WalRequest.ChangeAccess;
 import dev.runbook.etcd.wal.WalRequest.Compact;
 import dev.runbook.etcd.wal.WalRequest.Comparison;
 import dev.runbook.etcd.wal.WalRequest.Delete;
@@ -18,6 +19,7 @@ import dev.runbook.etcd.wal.WalRequest.Read;
 import dev.runbook.etcd.wal.WalRequest.RevokeLease;
 import dev.runbook.etcd.wal.WalRequest.SetAlarm;
 import dev.runbook.etcd.wal.WalRequest.Transaction;
+import dev.runbook.etcd.wal.WriteAheadLog;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -32,14 +34,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Predicts what etcd does with each request that follows a snapshot. The prediction finds the entry that makes a
  * revision, and later checks the result of the real replay. It never produces restored data.
  *
- * <p>Permissions are not modeled, so the check fails if etcd authentication denied a write. Only the keys that change
- * are held on the heap, without their values.
+ * <p>Only the keys that change are held on the heap, without their values.
  */
 final class KeyspaceModel {
     private static final long MAX_LEASE_SECONDS = 9_000_000_000L;
@@ -55,6 +57,7 @@ final class KeyspaceModel {
 
     private final Map<Long, Set<String>> keysByLease = new HashMap<>();
     private final ActiveAlarms alarms;
+    private final AccessControl access;
     private @Nullable List<MvccKeyValue> sortedBase;
     private long revision;
     private long compactRevision;
@@ -65,6 +68,7 @@ final class KeyspaceModel {
         this.base = snapshot.keys();
         this.listener = listener;
         alarms = new ActiveAlarms(snapshot.summary().alarms());
+        access = new AccessControl(base);
         revision = base.revision();
         compactRevision = base.restoredKeyspaceSummary().compactRevision();
         base.readLeaseIds().forEach(id -> keysByLease.put(id, new TreeSet<>()));
@@ -75,8 +79,14 @@ final class KeyspaceModel {
     }
 
     /** Applies the request of an entry, and returns whether the entry belongs in a replay. */
-    boolean apply(long entryIndex, WalRequest request) throws InvalidSnapshotException {
+    boolean apply(WriteAheadLog.Span entries, long entryIndex) throws InvalidSnapshotException {
         index = entryIndex;
+        var request = entries.getRequest(index);
+        var header = entries.getHeader(index);
+        if (!access.apply(header, request, this::listKeysOfLease)) {
+            // A replay skips the reads in a transaction, so it would not deny a transaction because of them.
+            return !access.isPermitted(header, removeReads(request), this::listKeysOfLease);
+        }
         var operations = new ArrayList<WalRequest>();
         selectOperations(request, operations);
         // The client got an error for such a transaction, but a replay would store its writes (etcd issue 18667).
@@ -89,6 +99,18 @@ final class KeyspaceModel {
             }
         }
         return true;
+    }
+
+    private static WalRequest removeReads(WalRequest request) {
+        UnaryOperator<List<WalRequest>> filter = branch ->
+                branch.stream().filter(each -> !(each instanceof Read)).toList();
+        return request instanceof Transaction(var comparisons, var success, var failure)
+                ? new Transaction(comparisons, filter.apply(success), filter.apply(failure))
+                : request;
+    }
+
+    private Collection<String> listKeysOfLease(long id) {
+        return keysByLease.getOrDefault(id, Set.of());
     }
 
     /** Chooses the branches. etcd evaluates all conditions, also of nested transactions, before the first write. */
@@ -107,7 +129,9 @@ final class KeyspaceModel {
     }
 
     private boolean isReadOfUnavailableRevision(WalRequest operation) {
-        return operation instanceof Read(var wanted) && wanted != 0 && (wanted > revision || wanted < compactRevision);
+        return operation instanceof Read(var _, var wanted)
+                && wanted != 0
+                && (wanted > revision || wanted < compactRevision);
     }
 
     private boolean areValid(List<WalRequest> operations) throws InvalidSnapshotException {
@@ -153,7 +177,7 @@ final class KeyspaceModel {
     private void execute(WalRequest operation) throws InvalidSnapshotException {
         switch (operation) {
             case Put put -> put(put);
-            case Delete(var keys) -> delete(listKeys(keys));
+            case Delete delete -> delete(listKeys(delete.keys()));
             case RevokeLease(var id) -> delete(Objects.requireNonNullElse(keysByLease.remove(id), Set.of()));
             case GrantLease(var id, var seconds) -> {
                 if (id != 0 && seconds <= MAX_LEASE_SECONDS) {
@@ -163,7 +187,7 @@ final class KeyspaceModel {
             case Compact(var wanted) ->
                 compactRevision = wanted <= revision ? Math.max(compactRevision, wanted) : compactRevision;
             case SetAlarm alarm -> alarms.apply(alarm);
-            case Read _, Transaction _, Administrative _, Ignored _ -> {}
+            case Read _, Transaction _, ChangeAccess _, Administrative _, Ignored _ -> {}
         }
     }
 

@@ -4,6 +4,7 @@ import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.KeyspaceView;
 import dev.runbook.etcd.wal.WalRequest;
 import dev.runbook.etcd.wal.WalRequest.Administrative;
+import dev.runbook.etcd.wal.WalRequest.ChangeAccess;
 import dev.runbook.etcd.wal.WalRequest.Compact;
 import dev.runbook.etcd.wal.WalRequest.Comparison;
 import dev.runbook.etcd.wal.WalRequest.Delete;
@@ -81,6 +82,15 @@ final class OutcomeInference {
         return alarms.isRefused(request) ? Outcome.NO_CHANGE : execute(request, 0);
     }
 
+    /** Returns the keys that the log has attached to a lease. */
+    Collection<String> listKeysOfLease(long id) {
+        return keysByLease.getOrDefault(id, Set.of()).stream()
+                .filter(key -> Optional.ofNullable(keys.get(key))
+                        .filter(state -> state.lease() == id)
+                        .isPresent())
+                .toList();
+    }
+
     /** Reports the revisions of the last writes, given the database after the last entry. */
     void observe(KeyspaceView database) throws InvalidSnapshotException {
         for (var entry : keys.entrySet()) {
@@ -95,7 +105,7 @@ final class OutcomeInference {
     private Outcome execute(WalRequest request, long expected) {
         return switch (request) {
             case Put put -> put(put, expected);
-            case Delete(var range) -> range.isSingleKey() ? delete(range.start(), expected) : deleteRange(range);
+            case Delete(var range, var _) -> range.isSingleKey() ? delete(range.start(), expected) : deleteRange(range);
             case RevokeLease(var id) ->
                 deleteKnownKeys(Objects.requireNonNullElse(keysByLease.remove(id), Set.of()), key -> key.lease() == id);
             case Transaction transaction -> executeTransaction(transaction);
@@ -103,7 +113,7 @@ final class OutcomeInference {
                 alarms.apply(alarm);
                 yield Outcome.NO_CHANGE;
             }
-            case Read _, Compact _, GrantLease _, Administrative _, Ignored _ -> Outcome.NO_CHANGE;
+            case Read _, Compact _, GrantLease _, ChangeAccess _, Administrative _, Ignored _ -> Outcome.NO_CHANGE;
         };
     }
 
@@ -111,7 +121,12 @@ final class OutcomeInference {
         if (transaction.comparisons().isEmpty()) {
             var outcomes = EnumSet.noneOf(Outcome.class);
             transaction.success().forEach(operation -> outcomes.add(execute(operation, 0)));
-            return outcomes.contains(Outcome.CHANGE) ? Outcome.CHANGE : Outcome.DOUBTFUL;
+            // A put that needs a missing lease or key fails the whole transaction.
+            return outcomes.contains(Outcome.CHANGE)
+                            && transaction.listPuts().stream()
+                                    .noneMatch(put -> put.lease() != 0 || put.keepsValue() || put.keepsLease())
+                    ? Outcome.CHANGE
+                    : Outcome.DOUBTFUL;
         }
         if (!isCompareAndSwap(transaction)) {
             transaction
@@ -160,7 +175,7 @@ final class OutcomeInference {
         if (operation instanceof Put put) {
             return Optional.of(new KeyRange(put.key(), ""));
         }
-        return operation instanceof Delete(var range) ? Optional.of(range) : Optional.empty();
+        return operation instanceof Delete(var range, var _) ? Optional.of(range) : Optional.empty();
     }
 
     private Outcome put(Put put, long expected) {

@@ -5,6 +5,7 @@ import dev.runbook.etcd.history.UnreachablePointException.Reason;
 import dev.runbook.etcd.identity.MemberId;
 import dev.runbook.etcd.snapshot.SnapshotFile.SnapshotContents;
 import dev.runbook.etcd.wal.ReplayLogWriter;
+import dev.runbook.etcd.wal.WalRequest;
 import dev.runbook.etcd.wal.WriteAheadLog;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /** The points that can be reached by replaying one log onto one snapshot. A point is identified by its Raft index. */
 public final class ReplayWindow implements ChangeHistory {
@@ -61,7 +63,7 @@ public final class ReplayWindow implements ChangeHistory {
         clock = new LogClock(entries, endIndex);
         var model = new KeyspaceModel(snapshot, change -> writing.set(toPosition(change.index())));
         for (long index = startIndex + 1; index <= endIndex; index++) {
-            replayable.set(toPosition(index), model.apply(index, entries.getRequest(index)));
+            replayable.set(toPosition(index), model.apply(entries, index));
         }
     }
 
@@ -197,6 +199,13 @@ public final class ReplayWindow implements ChangeHistory {
         runModel(endIndex, visitor);
     }
 
+    /** Counts the requests after the given index that may have changed a user, a role or the use of authentication. */
+    public long countAccessChangesAfter(long index) {
+        return LongStream.rangeClosed(index + 1, endIndex)
+                .filter(each -> entries.getRequest(each) instanceof WalRequest.ChangeAccess)
+                .count();
+    }
+
     /** Predicts the keys and leases after the entry with the given index. */
     public KeyspaceDigest predictDigest(long index) throws InvalidSnapshotException {
         return runModel(index, _ -> {}).computeDigest();
@@ -205,7 +214,7 @@ public final class ReplayWindow implements ChangeHistory {
     private KeyspaceModel runModel(long lastIndex, Consumer<LoggedChange> visitor) throws InvalidSnapshotException {
         var model = new KeyspaceModel(snapshot, visitor);
         for (long index = startIndex + 1; index <= lastIndex; index++) {
-            model.apply(index, entries.getRequest(index));
+            model.apply(entries, index);
         }
         return model;
     }

@@ -9,16 +9,20 @@ import dev.runbook.etcd.store.MvccKeyValue;
 import dev.runbook.etcd.store.OffHeapLongList;
 import dev.runbook.etcd.store.ProtobufView;
 import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -196,14 +200,31 @@ public final class KeyspaceView {
 
     /** Returns the IDs of the leases. Leases have no history, so the result does not depend on the view's revision. */
     public Set<Long> readLeaseIds() throws InvalidSnapshotException {
+        return snapshot.readWithCorruptionCheck(() -> readBucket("lease").values().stream()
+                .map(lease -> new ProtobufView(lease).getLong(1))
+                .collect(Collectors.toSet()));
+    }
+
+    /** Returns the entries of a small bucket. The names have one ISO 8859-1 character for each byte. */
+    public Map<String, MemorySegment> readBucket(String name) throws InvalidSnapshotException {
         return snapshot.readWithCorruptionCheck(() -> {
-            var leases = new HashSet<Long>();
-            var cursor = snapshot.requireBucket("lease").cursor();
+            var entries = new HashMap<String, MemorySegment>();
+            var cursor = snapshot.requireBucket(name).cursor();
             while (cursor.advanceWithoutCorruptionCheck()) {
-                leases.add(new ProtobufView(cursor.value()).getLong(1));
+                entries.put(
+                        new String(MappedMemoryReader.copyToByteArray(cursor.key()), StandardCharsets.ISO_8859_1),
+                        cursor.value());
             }
-            return leases;
+            return entries;
         });
+    }
+
+    /** Returns the offset in the file of the byte that enables authentication, or empty if it is disabled. */
+    public OptionalLong findAuthFlagOffset() throws InvalidSnapshotException {
+        var flag = readBucket("auth").get("authEnabled");
+        return flag != null && flag.mismatch(MemorySegment.ofArray(new byte[] {1})) < 0
+                ? OptionalLong.of(flag.address() - snapshot.bytes().address())
+                : OptionalLong.empty();
     }
 
     @FunctionalInterface

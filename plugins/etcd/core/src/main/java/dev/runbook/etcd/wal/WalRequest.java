@@ -17,13 +17,13 @@ import java.util.NavigableMap;
  * <p>Keys are strings with one ISO 8859-1 character for each byte, so that they sort as they do in etcd.
  */
 public sealed interface WalRequest {
-    record Put(String key, MemorySegment value, long lease, boolean keepsValue, boolean keepsLease)
+    record Put(String key, MemorySegment value, long lease, boolean keepsValue, boolean keepsLease, boolean readsOld)
             implements WalRequest {}
 
-    record Delete(KeyRange keys) implements WalRequest {}
+    record Delete(KeyRange keys, boolean readsOld) implements WalRequest {}
 
     /** A read within a transaction. The revision 0 stands for the current revision. */
-    record Read(long revision) implements WalRequest {}
+    record Read(KeyRange keys, long revision) implements WalRequest {}
 
     record Transaction(List<Comparison> comparisons, List<WalRequest> success, List<WalRequest> failure)
             implements WalRequest {}
@@ -36,7 +36,10 @@ public sealed interface WalRequest {
 
     record SetAlarm(Alarm alarm, boolean active) implements WalRequest {}
 
-    /** A request that changes no key but must be replayed, such as a change of a user or a lease checkpoint. */
+    /** A change of a user or a role, or of whether authentication is enabled. The body may contain a password. */
+    record ChangeAccess(int field, ProtobufView body) implements WalRequest {}
+
+    /** A request that changes no key but must be replayed, such as a login or a lease checkpoint. */
     record Administrative() implements WalRequest {}
 
     /** An entry that must not be replayed, because it is empty, uses the v2 API, or describes the old members. */
@@ -123,7 +126,7 @@ public sealed interface WalRequest {
     private static WalRequest parseRequest(int field, ProtobufView body) {
         return switch (field) {
             case 4 -> parsePut(body);
-            case 5 -> new Delete(parseRange(body, 1, 2));
+            case 5 -> new Delete(parseRange(body, 1, 2), body.getLong(3) != 0);
             case 6 -> parseTransaction(body);
             case 7 -> new Compact(body.getLong(1));
             case 8 -> new GrantLease(body.getLong(2), body.getLong(1));
@@ -132,6 +135,7 @@ public sealed interface WalRequest {
                 body.getLong(1) == 0
                         ? new Ignored()
                         : new SetAlarm(Alarm.of(new MemberId(body.getLong(2)), body.getLong(3)), body.getLong(1) == 1);
+            case 1000, 1011, 1100, 1101, 1103, 1104, 1105, 1200, 1201, 1203, 1204 -> new ChangeAccess(field, body);
             // Fields from 1300 set the cluster version, the attributes of a member and the downgrade state.
             default -> field <= 3 || field >= 1300 ? new Ignored() : new Administrative();
         };
@@ -139,10 +143,15 @@ public sealed interface WalRequest {
 
     private static Put parsePut(ProtobufView put) {
         return new Put(
-                toKey(put.getBytes(1)), put.getBytes(2), put.getLong(3), put.getLong(5) != 0, put.getLong(6) != 0);
+                toKey(put.getBytes(1)),
+                put.getBytes(2),
+                put.getLong(3),
+                put.getLong(5) != 0,
+                put.getLong(6) != 0,
+                put.getLong(4) != 0);
     }
 
-    private static KeyRange parseRange(ProtobufView message, int startField, int endField) {
+    static KeyRange parseRange(ProtobufView message, int startField, int endField) {
         return new KeyRange(toKey(message.getBytes(startField)), toKey(message.getBytes(endField)));
     }
 
@@ -178,9 +187,9 @@ public sealed interface WalRequest {
         int field = fields.advanceToNextField() ? fields.fieldNumber() : 0;
         var body = new ProtobufView(fields.bytes());
         return switch (field) {
-            case 1 -> new Read(body.getLong(4));
+            case 1 -> new Read(parseRange(body, 1, 2), body.getLong(4));
             case 2 -> parsePut(body);
-            case 3 -> new Delete(parseRange(body, 1, 2));
+            case 3 -> new Delete(parseRange(body, 1, 2), body.getLong(3) != 0);
             case 4 -> parseTransaction(body);
             default -> new Ignored();
         };

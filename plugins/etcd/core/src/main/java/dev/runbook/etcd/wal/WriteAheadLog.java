@@ -177,6 +177,11 @@ public final class WriteAheadLog {
             return WalRequest.parse(getPayload(index));
         }
 
+        /** Returns the RequestHeader of an entry, which names the user that sent the request. */
+        public ProtobufView getHeader(long index) {
+            return new ProtobufView(getPayload(index)).getMessage(100);
+        }
+
         private ProtobufView getEntry(long index) {
             long location = locations[(int) Objects.checkIndex(index - firstIndex, size)];
             return WalRecordReader.readData(

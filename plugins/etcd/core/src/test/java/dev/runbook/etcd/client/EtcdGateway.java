@@ -24,11 +24,19 @@ final class EtcdGateway {
 
     /** Returns the response, which has no header if etcd refused the request. Byte arrays are sent as base64. */
     static JsonNode call(LocalEtcd member, String path, Map<String, ?> request) throws IOException {
+        return call(member, path, request, "");
+    }
+
+    /** Sends a request with the token of a user, or without one if the token is empty. */
+    static JsonNode call(LocalEtcd member, String path, Map<String, ?> request, String token) throws IOException {
         // HttpClient cannot read the trailers that etcd 3.4 appends to an error.
         var post = (HttpURLConnection) URI.create("http://127.0.0.1:" + member.clientPort + "/v3/" + path)
                 .toURL()
                 .openConnection();
         var body = JsonMapper.shared().writeValueAsBytes(request);
+        if (!token.isEmpty()) {
+            post.setRequestProperty("Authorization", token);
+        }
         post.setReadTimeout(60_000);
         post.setDoOutput(true);
         post.setFixedLengthStreamingMode(body.length);

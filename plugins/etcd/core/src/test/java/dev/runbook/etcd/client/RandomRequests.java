@@ -2,6 +2,7 @@ package dev.runbook.etcd.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,68 @@ record RandomRequests(Random random) {
             case 4 -> new Request("kv/deleterange", pickRange());
             case 5, 6, 7, 8, 9 -> new Request("kv/txn", createTransaction(revision, 2));
             default -> new Request("kv/put", createPut());
+        };
+    }
+
+    /** Returns a request that etcd checks in the same way in every version, and that may also read what it changes. */
+    Request nextOfUser(long revision) {
+        var range = dropInvertedEnd(pickRange());
+        range.put("prev_kv", random.nextBoolean());
+        var put = new HashMap<>(createPut());
+        put.put("prev_kv", random.nextInt(4) == 0);
+        var write = Map.of("request_put", Map.of("key", pickKey(), "value", pickValue()));
+        return switch (random.nextInt(8)) {
+            case 0 -> new Request("lease/revoke", Map.of("ID", pickLease()));
+            case 1, 2 -> new Request("kv/deleterange", range);
+            case 3, 4 ->
+                new Request(
+                        "kv/txn",
+                        Map.of(
+                                "compare",
+                                repeat(() -> dropInvertedEnd(createComparison(revision))),
+                                "success",
+                                List.of(write),
+                                "failure",
+                                repeat(() -> Map.of("request_delete_range", range))));
+            default -> new Request("kv/put", put);
+        };
+    }
+
+    /** Whether etcd permits a range that ends before its start depends on the shape of an internal tree. */
+    private static Map<String, Object> dropInvertedEnd(Map<String, Object> range) {
+        var copy = new HashMap<>(range);
+        if (range.get("range_end") instanceof byte[] end
+                && end.length > 1
+                && Arrays.compareUnsigned((byte[]) range.get("key"), end) >= 0) {
+            copy.remove("range_end");
+        }
+        return copy;
+    }
+
+    Request nextChangeOfAccess() {
+        var user = "user" + random.nextInt(2);
+        var role = "role" + random.nextInt(2);
+        int start = 40 * random.nextInt(6);
+        var range = new HashMap<String, Object>(Map.of("key", new byte[] {'k', (byte) start}));
+        if (random.nextInt(4) > 0) {
+            range.put("range_end", start > 150 ? new byte[1] : new byte[] {'k', (byte) (start + 80)});
+        }
+        return switch (random.nextInt(24)) {
+            case 0 -> new Request("auth/user/delete", Map.of("name", user));
+            case 1 -> new Request("auth/role/delete", Map.of("role", role));
+            case 2 -> new Request("auth/user/revoke", Map.of("name", user, "role", role));
+            case 3 -> new Request("auth/user/changepw", Map.of("name", user, "password", "password"));
+            case 4, 5 -> {
+                range.put("role", role);
+                yield new Request("auth/role/revoke", range);
+            }
+            case 6, 7, 8 -> new Request("auth/user/add", Map.of("name", user, "password", "password"));
+            case 9, 10, 11 -> new Request("auth/role/add", Map.of("name", role));
+            case 12, 13, 14, 15 -> new Request("auth/user/grant", Map.of("user", user, "role", role));
+            default -> {
+                range.put("permType", Math.min(2, random.nextInt(5)));
+                yield new Request("auth/role/grant", Map.of("name", role, "perm", range));
+            }
         };
     }
 
