@@ -1,6 +1,7 @@
 package dev.runbook.cli.apply;
 
 import dev.runbook.api.model.CountFormatter;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.ConnectionOptions;
@@ -24,6 +25,7 @@ import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.runtime.planfile.SavedPlan;
+import dev.runbook.steps.shared.LostQuorumGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -111,12 +113,8 @@ public final class ApplyWorkflow {
                                 + first.request().runbook() + " first to create it")
                 + ", then " + request.runbook() + ".");
         var firstRequest = first.createLoadRequestWithOutputPath(file);
-        var code = executeTryingOtherSurvivors(
-                engine,
-                engine.plan(firstRequest, run, settings.strict(), planning),
-                firstRequest,
-                connections,
-                settings);
+        var firstPlan = engine.plan(firstRequest, run, settings.strict(), planning);
+        var code = executeTryingOtherSurvivors(engine, firstPlan, firstRequest, connections, settings);
         if (code != ExitCode.DONE) {
             terminal.printNote(request.runbook() + " was not started because it needs the output of "
                     + first.request().runbook() + ".");
@@ -127,10 +125,16 @@ public final class ApplyWorkflow {
                 "Applying " + request.runbook() + " with " + first.input().name() + "=" + file);
 
         var second = RunIdentityGenerator.createRunIdentity(store, clock);
-        return confirmAndExecute(
-                engine,
-                engine.plan(first.completeRequest(withPasswords, file), second, settings.strict(), planning),
-                settings);
+        return planning.handlePlanResult(
+                engine.plan(first.completeRequest(withPasswords, file), second, settings.strict(), planning), ready -> {
+                    var stale = firstPlan instanceof PlanResult.PreparedPlan source
+                            ? LostQuorumGuard.checkBetween(source.plan(), ready.plan())
+                            : Optional.<Problem>empty();
+                    if (stale.isPresent()) {
+                        throw new UsageException(stale.get());
+                    }
+                    return confirmAndExecutePlan(engine, ready, settings);
+                });
     }
 
     /**

@@ -138,13 +138,27 @@ final class RestoreImpactPreview {
                         var revision,
                         var mirrorPods) -> {
                     consequences = finder.collectSideEffects(mirrorPods::contains);
+                    var others = new ArrayList<>(SnapshotClusterComparator.describeOtherChanges(
+                            ready.fleet(),
+                            ClusterFacts.from(ready.plan().facts()).of(host),
+                            view));
+                    if (ClusterFacts.from(ready.plan().facts())
+                            .of(host)
+                            .findMemberStatusIfLeaderKnown()
+                            .isPresent()) {
+                        others.add(
+                                "The cluster still accepts writes. The restore also discards every write after revision "
+                                        + revision + ".");
+                    }
                     overview = Optional.of(Stream.of(
                                     lines,
                                     sideEffectsOnly ? NOT_COUNTED : SnapshotDiffPrinter.renderOverview(counts),
+                                    others,
                                     SnapshotDiffPrinter.summarizeSideEffects(consequences))
                             .flatMap(List::stream)
                             .toList());
                     lines.addAll(sideEffectsOnly ? NOT_COUNTED : SnapshotDiffPrinter.renderLines(counts));
+                    lines.addAll(others);
                     lines.addAll(SnapshotDiffPrinter.renderSideEffects(consequences));
                     lines.add("The snapshot was compared with the member on " + host + " at revision " + revision
                             + ". To list the objects, run `runbook snapshot diff "

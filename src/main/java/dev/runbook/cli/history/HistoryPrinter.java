@@ -106,7 +106,7 @@ public record HistoryPrinter(
         if (!group.isDeletion()
                 || isReplaced
                 || object.resource().isEmpty()
-                || group.first().isRoutine()
+                || group.first().isRoutine(history.clock())
                 || group.first().kind() == LoggedChange.Kind.RANGE_DELETION) {
             return Optional.empty();
         }

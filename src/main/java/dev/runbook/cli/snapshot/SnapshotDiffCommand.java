@@ -134,6 +134,9 @@ final class SnapshotDiffCommand implements Callable<Integer> {
                         var revision,
                         var mirrorPods) -> {
                     boolean lost = view.showTotals(mirrorPods::contains);
+                    SnapshotClusterComparator.describeOtherChanges(
+                                    opened.fleet(), opened.facts().of(host), old)
+                            .forEach(terminal::printNote);
                     terminal.printNote(
                             "the snapshot was compared with the member on " + host + " at revision " + revision);
                     yield lost ? ExitCode.CHANGES : ExitCode.DONE;

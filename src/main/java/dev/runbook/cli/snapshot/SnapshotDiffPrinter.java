@@ -176,7 +176,9 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
                 .map(effect -> "This restore " + describeRestoreEffect(effect, counts.computeTotal(effect)) + " ("
                         + summarizeByKind(counts, effect) + ").")
                 .toList();
-        return lines.isEmpty() ? List.of("This restore changes no objects.") : lines;
+        return lines.isEmpty()
+                ? List.of("The snapshot and the member have the same keys at the same revisions.")
+                : lines;
     }
 
     private static String describeRestoreEffect(ChangeType effect, long count) {

@@ -61,6 +61,9 @@ class PointInTimeExternalTest {
         shell.run("runbook apply store.yml HOSTS");
         fleet.putKey("point/after-backup", "canary-value");
         long beforeDeletion = cluster.revision();
+        var serving = shell.runRejected(
+                "runbook apply restore HOSTS -e snapshot=store -e until=latest", "cluster-accepts-writes");
+        assertThat(serving.toString()).contains("stop etcd on every member", "-e until=" + beforeDeletion);
         fleet.runEtcdctl(first, "del", "--prefix", "point/").requireSuccess("delete the keys");
 
         first.exec("rm -f /run/acknowledged; (" + WRITER

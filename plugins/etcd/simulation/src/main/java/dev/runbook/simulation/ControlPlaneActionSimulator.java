@@ -20,6 +20,7 @@ import dev.runbook.controlplane.action.MembershipAction;
 import dev.runbook.controlplane.action.ReplaceKubeadmConfigAction;
 import dev.runbook.controlplane.action.StreamSnapshot;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
+import dev.runbook.controlplane.action.VerifyLogUnchangedAction;
 import dev.runbook.controlplane.action.VerifyReplayAction;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
@@ -72,7 +73,7 @@ final class ControlPlaneActionSimulator {
             case ContainerAction.StopContainers stop -> host.services.kubelet.stopContainers(stop, partial);
             case ContainerAction.TerminateContainers end -> host.services.kubelet.terminateContainers(end, partial);
             // Advancing the raft index is a no-op, because a simulated member has no raft log.
-            case AdvanceRaftIndexAction _, VerifyReplayAction _ -> createSuccessResult();
+            case AdvanceRaftIndexAction _, VerifyLogUnchangedAction _, VerifyReplayAction _ -> createSuccessResult();
             // A simulated host has no keys, so the staged file only records which change it stands for.
             case EncryptionAction.StageEncryptionConfig stage ->
                 node.applyFileAction(new FileAction.CreateFile(

@@ -11,6 +11,7 @@ import dev.runbook.controlplane.action.MembershipAction;
 import dev.runbook.controlplane.action.ReplaceKubeadmConfigAction;
 import dev.runbook.controlplane.action.StreamSnapshot;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
+import dev.runbook.controlplane.action.VerifyLogUnchangedAction;
 import dev.runbook.controlplane.action.VerifyReplayAction;
 import java.time.Duration;
 import java.util.Optional;
@@ -90,6 +91,7 @@ final class ControlPlaneLatencies {
                     EtcdDataAction.PutAndDeleteKeys _,
                     BackupAction _,
                     AdvanceRaftIndexAction _,
+                    VerifyLogUnchangedAction _,
                     VerifyReplayAction _,
                     EncryptionAction _ -> Optional.of(SAVE);
             case EtcdDataAction.RestoreSnapshot _ -> Optional.of(RESTORE);

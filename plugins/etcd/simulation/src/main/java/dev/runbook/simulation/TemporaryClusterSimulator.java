@@ -64,8 +64,9 @@ final class TemporaryClusterSimulator {
             case TemporaryClusterAction.CopyDatabase copy ->
                 copyMemberData(node, copy.files().dataDirectory(), copy.path());
             case TemporaryClusterAction.StartTemporaryMember start -> startMember(node, start);
-            case TemporaryClusterAction.AwaitTemporaryMembers _, TemporaryClusterAction.ReplaceLog _ ->
-                createSuccessResult();
+            case TemporaryClusterAction.AwaitTemporaryMembers _,
+                    TemporaryClusterAction.ReplaceLog _,
+                    TemporaryClusterAction.DisableAuthentication _ -> createSuccessResult();
             case TemporaryClusterAction.SaveTemporaryMemberData save ->
                 copyMemberData(node, save.directory() + "/" + save.name(), save.path());
             case TemporaryClusterAction.RemoveTemporaryDirectory remove ->

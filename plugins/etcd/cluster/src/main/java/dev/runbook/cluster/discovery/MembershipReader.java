@@ -168,11 +168,7 @@ public record MembershipReader(Node node, HostFacts facts) {
         if (readBlocks(node, path, 0, 1).length == 0) {
             throw new MissingDatabaseException();
         }
-        var database = RemoteBboltFile.<NodeUnreachableException>open((offset, length) -> {
-            long first = offset / HostQuery.FileBlocksQuery.BLOCK_BYTES;
-            long last = (offset + length - 1) / HostQuery.FileBlocksQuery.BLOCK_BYTES;
-            return readBlocks(node, path, first, Math.toIntExact(last - first + 1));
-        });
+        var database = openDatabase(node, path);
         var removed = database.readBucketEntries("members_removed");
         var members = new ArrayList<MemberStatusResult.ClusterMember>();
         database.readBucketEntries("members").forEach((id, json) -> {
@@ -187,6 +183,16 @@ public record MembershipReader(Node node, HostFacts facts) {
                 members,
                 List.of(),
                 List.of());
+    }
+
+    /** Opens a database on a host, whose pages are fetched on demand. */
+    public static RemoteBboltFile<NodeUnreachableException> openDatabase(Node node, String path)
+            throws NodeUnreachableException {
+        return RemoteBboltFile.open((offset, length) -> {
+            long first = offset / HostQuery.FileBlocksQuery.BLOCK_BYTES;
+            long last = (offset + length - 1) / HostQuery.FileBlocksQuery.BLOCK_BYTES;
+            return readBlocks(node, path, first, Math.toIntExact(last - first + 1));
+        });
     }
 
     private static byte[] readBlocks(Node node, String path, long first, int count) throws NodeUnreachableException {

@@ -168,6 +168,15 @@ public final class CachingSnapshotReader implements SnapshotReader {
     }
 
     @Override
+    public OptionalLong findAuthFlagOffset(Path path) {
+        try {
+            return keys(path).findAuthFlagOffset();
+        } catch (InvalidSnapshotException e) {
+            throw new IllegalStateException("the snapshot file is no longer readable", e);
+        }
+    }
+
+    @Override
     public SpaceUsageSummary analyzeSpaceUsage(Path path) {
         return spaceUsages.computeIfAbsent(path, this::summarizeSpaceUsage);
     }

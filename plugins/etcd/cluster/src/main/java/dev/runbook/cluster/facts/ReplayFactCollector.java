@@ -13,6 +13,7 @@ import dev.runbook.controlplane.step.ClusterFactRequest;
 import dev.runbook.controlplane.step.SnapshotReader;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.history.KeyspaceDigest;
+import dev.runbook.etcd.history.LogClock;
 import dev.runbook.etcd.history.LoggedChange;
 import dev.runbook.etcd.history.RecoveryTarget;
 import dev.runbook.etcd.history.ReplayWindow;
@@ -132,6 +133,14 @@ public final class ReplayFactCollector {
                                     + " snapshot")
                     .asWarning());
         }
+        if (target instanceof RecoveryTarget.Latest && findLeader(window).isPresent()) {
+            problems.add(Problem.onCommandLine(
+                    ReplayFacts.SERVING_CODE,
+                    "the cluster still has a leader, so `latest` lacks every write that the cluster acknowledges after revision "
+                            + window.lastRevision(),
+                    "to keep every write, stop etcd on every member and repeat the command. For a static pod, stop the kubelet and then the container, and leave the manifest in place. To accept the loss of all later writes, pass -e until="
+                            + window.lastRevision()));
+        }
         if (target instanceof RecoveryTarget.Latest && window.end() == ReplayWindow.End.UNCONFIRMED) {
             problems.add(Problem.onCommandLine(
                             "too-few-logs",
@@ -143,7 +152,7 @@ public final class ReplayFactCollector {
     }
 
     private ReplayFacts.Replay prepareReplay(Path snapshot, ReplayWindow window, long index, List<String> failures)
-            throws IOException, InvalidSnapshotException {
+            throws IOException, InvalidSnapshotException, UnreachablePointException {
         long revision = window.getRevisionAt(index);
         notes.add("point in time: revision " + revision + ", "
                 + window.clock().estimate(index).describe());
@@ -155,6 +164,15 @@ public final class ReplayFactCollector {
         notes.addAll(window.obstacles());
         var digest = window.predictDigest(index);
         compareWithCluster(window, revision, digest);
+        // If the log yields fewer revisions than the cluster has made, the same number can stand for a later change.
+        if (window.end() == ReplayWindow.End.INCOMPLETE
+                && problems.stream().anyMatch(problem -> problem.code().equals(ReplayFacts.DIFFERS_CODE))) {
+            throw new UnreachablePointException(
+                    UnreachablePointException.Reason.NO_MATCHING_LOG,
+                    "the snapshot and the log yield other keys and fewer revisions than the running cluster has, so the replay could go beyond revision "
+                            + revision,
+                    "use another snapshot of this cluster");
+        }
         var peerUrls = cluster.of(window.source().host()).member().orElseThrow().peerUrls();
         var log = files.remote().writePrivateFile("replay.wal", new byte[0]);
         window.writeReplayLog(
@@ -177,9 +195,11 @@ public final class ReplayFactCollector {
         private Optional<LoggedChange> firstDropped = Optional.empty();
         private long writes;
         private long deletions;
+        private long routine;
 
-        void add(LoggedChange change, boolean kept) {
-            if (change.isRoutine()) {
+        void add(LoggedChange change, boolean kept, LogClock clock) {
+            if (change.isRoutine(clock)) {
+                routine += kept ? 0 : 1;
                 return;
             }
             if (kept) {
@@ -197,25 +217,34 @@ public final class ReplayFactCollector {
 
     private void describeChangesAround(ReplayWindow window, long index) throws InvalidSnapshotException {
         var around = new Surroundings();
-        window.forEachChange(change -> around.add(change, change.index() <= index));
+        window.forEachChange(change -> around.add(change, change.index() <= index, window.clock()));
         Function<LoggedChange, String> format = change -> change.describe() + " (revision " + change.revision() + ")";
         notes.add("last change kept: " + around.lastKept.map(format).orElse("none after the snapshot"));
         notes.add("first change dropped: " + around.firstDropped.map(format).orElse("none"));
-        boolean reachesPresent = window.end() == ReplayWindow.End.COMPLETE
-                && window.source().copy().isEmpty();
-        notes.add("lost compared with now: " + (reachesPresent ? "" : "at least ")
-                + CountFormatter.format(around.writes, "write") + " and "
-                + CountFormatter.format(around.deletions, "deletion") + ", not counting Leases and Events");
+        // Even a cluster without a visible leader may accept writes, now or before the restore.
+        notes.add("lost compared with now: " + CountFormatter.format(around.writes, "write") + " and "
+                + CountFormatter.format(around.deletions, "deletion")
+                + " up to revision " + window.lastRevision() + ", and any later write"
+                + (around.routine > 0 ? ", not counting Kubernetes Leases and Events" : ""));
+        long accessChanges = window.countAccessChangesAfter(index);
+        if (accessChanges > 0) {
+            notes.add("also dropped: " + CountFormatter.format(accessChanges, "request")
+                    + " to change etcd users, roles or authentication");
+        }
+    }
+
+    private Optional<HostFacts> findLeader(ReplayWindow window) {
+        var clusterId = new ClusterId(window.source().clusterId()).toString();
+        return cluster.hosts().values().stream()
+                .filter(host -> host.isLeader()
+                        && host.memberStatus().orElseThrow().clusterId().equals(clusterId))
+                .findFirst();
     }
 
     /** Compares the prediction with the leader at the target or, if the target is compacted, at the present. */
     private void compareWithCluster(ReplayWindow window, long target, KeyspaceDigest atTarget)
             throws InvalidSnapshotException {
-        var clusterId = new ClusterId(window.source().clusterId()).toString();
-        var leader = cluster.hosts().values().stream()
-                .filter(host -> host.isLeader()
-                        && host.memberStatus().orElseThrow().clusterId().equals(clusterId))
-                .findFirst();
+        var leader = findLeader(window);
         if (leader.isEmpty() || window.source().copy().isPresent()) {
             return;
         }
@@ -240,8 +269,7 @@ public final class ReplayFactCollector {
                                     + leader.get().host() + " has at revision " + revision + ". Reachable: "
                                     + window.describe(),
                             "check that the snapshot is from this cluster, and from after its last restore. If"
-                                    + " the member's data is corrupt, or if etcd authentication denied writes,"
-                                    + " pass -e allow=replay-differs and check the resulting revision"));
+                                    + " the member's data is corrupt, pass -e allow=replay-differs"));
                 }
                 return;
             } catch (MemberUnreachableException | NodeUnreachableException | UnreachablePointException e) {

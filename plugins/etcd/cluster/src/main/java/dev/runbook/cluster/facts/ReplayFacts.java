@@ -12,6 +12,9 @@ public record ReplayFacts(Map<ClusterFactRequest.ReplayRequest, Replay> replays)
     /** The code of the problem that the prediction of a replay disagrees with etcd. */
     public static final String DIFFERS_CODE = "replay-differs";
 
+    /** The code of the problem that `latest` cannot include every write, because the cluster still accepts writes. */
+    public static final String SERVING_CODE = "cluster-accepts-writes";
+
     /** The cluster token of the temporary member, which has no peers and therefore needs no fresh token. */
     public static final String TOKEN = "runbook-replay";
 

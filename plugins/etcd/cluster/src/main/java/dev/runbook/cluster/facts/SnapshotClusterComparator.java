@@ -1,25 +1,34 @@
 package dev.runbook.cluster.facts;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.CountFormatter;
+import dev.runbook.cluster.discovery.MembershipReader;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.facts.ClusterFacts;
+import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult;
+import dev.runbook.etcd.bbolt.CorruptPageException;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.client.KeyEntry;
 import dev.runbook.etcd.objects.KeyChange;
 import dev.runbook.etcd.objects.KeyspaceDiff;
 import dev.runbook.etcd.objects.MirrorPods;
 import dev.runbook.etcd.snapshot.KeyspaceView;
+import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Compares a snapshot with a running cluster. Reads only the keys, in pages, with serializable reads from one member,
@@ -133,6 +142,53 @@ public final class SnapshotClusterComparator {
         } catch (SnapshotExceptionWrapper wrapper) {
             throw wrapper.corruption;
         }
+    }
+
+    /**
+     * Describes what a restore changes apart from keys: users, roles, leases and whether authentication is enabled. They
+     * are read from a member's database file, because etcd's API returns no password hashes.
+     *
+     * @return one sentence for each kind of change, and none for a simulated host
+     */
+    public static List<String> describeOtherChanges(NodeSet fleet, HostFacts host, KeyspaceView snapshot)
+            throws InvalidSnapshotException {
+        return fleet.isSimulated()
+                ? List.of()
+                : describeOtherChanges(
+                        fleet.node(host.host()), host.member().orElseThrow().databasePath(), snapshot);
+    }
+
+    static List<String> describeOtherChanges(Node node, String path, KeyspaceView snapshot)
+            throws InvalidSnapshotException {
+        var changes = new ArrayList<String>();
+        try {
+            var database = MembershipReader.openDatabase(node, path);
+            for (var bucket : List.of(
+                    Map.entry("authUsers", "etcd user"),
+                    Map.entry("authRoles", "etcd role"),
+                    Map.entry("lease", "etcd lease"))) {
+                var old = snapshot.readBucket(bucket.getKey());
+                var now = database.readBucketEntries(bucket.getKey());
+                long count = Stream.concat(old.keySet().stream(), now.keySet().stream())
+                        .distinct()
+                        .filter(name -> !old.containsKey(name)
+                                || !now.containsKey(name)
+                                || MemorySegment.ofArray(now.get(name)).mismatch(old.get(name)) >= 0)
+                        .count();
+                if (count > 0) {
+                    changes.add("deletes, recreates or reverts " + CountFormatter.format(count, bucket.getValue()));
+                }
+            }
+            boolean isEnabled = database.readValue("auth", "authEnabled")
+                    .filter(flag -> Arrays.equals(flag, new byte[] {1}))
+                    .isPresent();
+            if (isEnabled != snapshot.findAuthFlagOffset().isPresent()) {
+                changes.add((isEnabled ? "disables" : "enables") + " etcd authentication");
+            }
+        } catch (NodeUnreachableException | CorruptPageException e) {
+            return List.of("The effect of a restore on etcd users, roles and leases is unknown: " + e.getMessage());
+        }
+        return changes.stream().map(change -> "The restore " + change + ".").toList();
     }
 
     private static Set<String> findMirrorPods(EtcdMemberClient reader, List<String> pods)

@@ -8,12 +8,15 @@ import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.RemoteTemporaryDirectory;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
+import dev.runbook.controlplane.action.VerifyLogUnchangedAction;
+import dev.runbook.controlplane.action.VerifyReplayAction;
 import dev.runbook.controlplane.client.JetcdMemberDialer;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.model.EtcdTool;
 import dev.runbook.etcd.bbolt.BboltFile;
 import dev.runbook.etcd.bbolt.SnapshotChecksumResult;
 import dev.runbook.etcd.client.LocalEtcd;
+import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.Node;
@@ -27,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,7 +161,7 @@ class SurvivorFactCollectorTest {
     }
 
     @Test
-    void refusesToCopyDataThatChangedSincePlanning() throws Exception {
+    void noticesWritesSincePlanning() throws Exception {
         try (var etcd = LocalEtcd.start(directory, "lost", LocalEtcd.newPeerUrl(), "t")) {
             LocalBinaries.run(
                     directory,
@@ -166,15 +170,110 @@ class SurvivorFactCollectorTest {
                     "until etcdctl --endpoints=http://127.0.0.1:" + etcd.clientPort
                             + " put more right 2>/dev/null; do sleep 0.1; done; sleep 0.3");
         }
-        assertThat(execute(
-                        createScratchAction(),
-                        new TemporaryClusterAction.CopyMemberData(scratch, "salvage", data.files(), TIMEOUT)))
-                .contains("changed since the plan was created", "create a new plan");
+        assertThat(execute(new VerifyLogUnchangedAction(data)))
+                .contains("has changed since the plan was created", "create a new plan");
         Files.delete(directory.resolve("lost/member/snap/db"));
         assertThat(new MemberDataFactCollector(new CachingHostQueryClient(node), directory + "/lost", Optional.empty())
                         .collect())
                 .isInstanceOfSatisfying(
                         MemberDataOnDisk.UnrecoverableData.class,
                         unusable -> assertThat(unusable.reason()).contains("db is missing, empty or unreadable"));
+    }
+
+    @Test
+    void acceptsSurvivorThatRestartsWithoutQuorum() throws Exception {
+        var peers = Map.of("m1", LocalEtcd.newPeerUrl(), "m2", LocalEtcd.newPeerUrl());
+        LocalBinaries.run(directory, "rm", "-r", "lost");
+        try (var survivor = LocalEtcd.start(
+                        directory, "m1", "lost", peers, "t", "--heartbeat-interval=20", "--election-timeout=200");
+                var other = LocalEtcd.start(directory, "m2", "other", peers, "t")) {
+            survivor.awaitReady().etcdctl("put", "acknowledged", "right");
+            other.kill();
+        }
+        data = collectUsableData();
+
+        try (var _ = LocalEtcd.start(
+                directory, "m1", "lost", peers, "t", "--heartbeat-interval=10", "--election-timeout=50")) {
+            // The member rewrites its database when it starts, and logs a vote for each election.
+            while (!(new MemberDataFactCollector(
+                                            new CachingHostQueryClient(node), directory + "/lost", Optional.empty())
+                                    .collect()
+                            instanceof MemberDataOnDisk.RecoverableData now
+                    && now.files().end() > data.files().end()
+                    && !now.files().metaSha256().equals(data.files().metaSha256()))) {
+                Thread.sleep(50);
+            }
+            assertThat(execute(
+                            createScratchAction(),
+                            new TemporaryClusterAction.CopyMemberData(scratch, "salvage", data.files(), TIMEOUT),
+                            new VerifyLogUnchangedAction(data)))
+                    .isEqualTo("done");
+        }
+    }
+
+    @Test
+    void neverAcceptsReplayedDataBeyondTheTarget() throws Exception {
+        var target = directory.resolve("result.db");
+        for (long revision : List.of(WRITES + 0L, WRITES + 1L)) {
+            var verification = new VerifyReplayAction(target, revision, 0, TIMEOUT, Optional.of(true));
+            try (var etcd = LocalEtcd.start(
+                            directory,
+                            "lost",
+                            LocalEtcd.newPeerUrl(),
+                            "t",
+                            "--heartbeat-interval=10",
+                            "--election-timeout=50")
+                    .awaitReady()) {
+                etcd.etcdctl("snapshot", "save", verification.unverifiedPath().toString());
+            }
+            assertThat(execute(verification))
+                    .contains(revision == WRITES ? "beyond the target is never accepted" : "done");
+            assertThat(Files.exists(target)).isEqualTo(revision > WRITES);
+        }
+    }
+
+    @Test
+    void describesChangesApartFromKeysAndOpensACopyWithAuthentication() throws Exception {
+        var before = directory.resolve("before.db");
+        var copy = scratch.path() + "/snapshot.db";
+        assertThat(execute(createScratchAction())).isEqualTo("done");
+        try (var etcd = LocalEtcd.start(directory, "users", LocalEtcd.newPeerUrl(), "t", "--bcrypt-cost=4")
+                .awaitReady()) {
+            etcd.etcdctl("user", "add", "unchanged:password");
+            etcd.etcdctl("snapshot", "save", before.toString());
+            for (var command : List.of(
+                    "put key kept",
+                    "lease grant 999",
+                    "lease grant 999",
+                    "role add app",
+                    "user add root:password",
+                    "user grant-role root root",
+                    "auth enable")) {
+                etcd.etcdctl(command.split(" ", -1));
+            }
+            etcd.etcdctl("--user=root:password", "snapshot", "save", copy);
+        }
+        try (var old = SnapshotFile.open(before);
+                var current = SnapshotFile.open(Path.of(copy))) {
+            var database = directory + "/users/member/snap/db";
+            assertThat(SnapshotClusterComparator.describeOtherChanges(
+                            node, database, old.read().keys()))
+                    .containsExactly(
+                            "The restore deletes, recreates or reverts 1 etcd user.",
+                            "The restore deletes, recreates or reverts 1 etcd role.",
+                            "The restore deletes, recreates or reverts 2 etcd leases.",
+                            "The restore disables etcd authentication.");
+            var keys = current.read().keys();
+            assertThat(SnapshotClusterComparator.describeOtherChanges(node, database, keys))
+                    .isEmpty();
+            assertThat(execute(new TemporaryClusterAction.DisableAuthentication(
+                            scratch, copy, keys.findAuthFlagOffset().orElseThrow())))
+                    .isEqualTo("done");
+        }
+        LocalBinaries.run(directory, "etcdctl", "snapshot", "restore", copy, "--skip-hash-check", "--data-dir=drill");
+        try (var etcd =
+                LocalEtcd.start(directory, "drill", LocalEtcd.newPeerUrl(), "t").awaitReady()) {
+            assertThat(etcd.etcdctl("get", "key")).contains("kept");
+        }
     }
 }

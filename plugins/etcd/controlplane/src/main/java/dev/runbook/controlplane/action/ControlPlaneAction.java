@@ -20,6 +20,7 @@ public sealed interface ControlPlaneAction extends PluginAction
                 EncryptionAction,
                 ReplaceKubeadmConfigAction,
                 StreamSnapshot,
+                VerifyLogUnchangedAction,
                 VerifyReplayAction {
     @Override
     default Execution execution(ActionId id) {

@@ -422,12 +422,14 @@ public sealed interface ControlPlaneProbe extends PluginProbe {
      * @param since the first revision of the restored data, or a revision that precedes the start of the API servers
      * @param leaders the controllers that must hold a leader lease, or empty for none. Other controllers are checked
      *     only if their lease exists.
+     * @param prefix the API servers' {@code --etcd-prefix} with a final slash, or empty for the default
      */
     @StoredName("probe.lease-renewal")
-    record LeaseRenewalProbe(EtcdConnectionConfig access, long since, Optional<List<String>> leaders)
+    record LeaseRenewalProbe(
+            EtcdConnectionConfig access, long since, Optional<List<String>> leaders, Optional<String> prefix)
             implements SshTunnelProbe {
         public LeaseRenewalProbe(EtcdConnectionConfig access, long since) {
-            this(access, since, Optional.empty());
+            this(access, since, Optional.empty(), Optional.empty());
         }
 
         @Override
@@ -447,9 +449,10 @@ public sealed interface ControlPlaneProbe extends PluginProbe {
      *
      * @param nodes the names of the Kubernetes nodes that must have renewed their leases. If the list is empty, all
      *     nodes are checked, and the result is reported but cannot fail the step.
+     * @param prefix the API servers' {@code --etcd-prefix} with a final slash, or empty for the default
      */
     @StoredName("probe.kubelet-heartbeat")
-    record KubeletHeartbeatProbe(EtcdConnectionConfig access, long since, List<String> nodes)
+    record KubeletHeartbeatProbe(EtcdConnectionConfig access, long since, List<String> nodes, Optional<String> prefix)
             implements SshTunnelProbe {
         public KubeletHeartbeatProbe {
             nodes = List.copyOf(nodes);

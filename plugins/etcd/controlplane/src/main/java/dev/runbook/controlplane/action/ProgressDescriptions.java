@@ -53,6 +53,8 @@ final class ProgressDescriptions {
             case EncryptionAction.StageEncryptionConfig _ -> "preparing the encryption configuration";
             case EncryptionAction.RewriteEncryptedObjects _ -> "rewriting the encrypted objects";
             case TemporaryClusterAction.ReplaceLog _ -> "installing the write-ahead log";
+            case TemporaryClusterAction.DisableAuthentication _ -> "disabling authentication in the temporary copy";
+            case VerifyLogUnchangedAction _ -> "checking the end of the write-ahead log";
             case VerifyReplayAction _ -> "verifying the replayed snapshot";
             case AdvanceRaftIndexAction _ -> "triggering a Raft snapshot on the etcd member";
         };

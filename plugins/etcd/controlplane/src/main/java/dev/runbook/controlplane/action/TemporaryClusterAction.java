@@ -65,7 +65,7 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
 
     /**
      * Copies the data directory, including the WAL, of a member that is down or has lost quorum. A member that starts
-     * on the copy applies every WAL entry. Fails if the data has changed since the plan was built.
+     * on the copy applies every WAL entry that the plan saw.
      *
      * @param name the name of the copy in the temporary directory
      */
@@ -121,6 +121,27 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
         @Override
         public RollbackStrategy rollbackStrategy() {
             return new RollbackStrategy.NoOpRollback("the log is deleted with the temporary directory");
+        }
+    }
+
+    /**
+     * Disables authentication in an uploaded snapshot, whose checksum no longer matches afterwards. The members of the
+     * temporary cluster can then be queried without a password or a certificate.
+     *
+     * @param path the snapshot, in the temporary directory
+     * @param offset the position in the file of the byte that enables authentication
+     */
+    @StoredName("temporary.disable-authentication")
+    record DisableAuthentication(RemoteTemporaryDirectory scratch, String path, long offset)
+            implements TemporaryClusterAction {
+        @Override
+        public String describe() {
+            return "disable etcd authentication in the temporary copy " + path;
+        }
+
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return new RollbackStrategy.NoOpRollback("the copy is deleted with the temporary directory");
         }
     }
 

@@ -5,6 +5,7 @@ import dev.runbook.api.model.StoredName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -12,9 +13,12 @@ import java.util.function.UnaryOperator;
  * and is deleted otherwise.
  *
  * @param digest the predicted checksum of all keys, values, revisions and leases
+ * @param acceptsDifference whether a result that differs from the prediction is accepted. A result beyond the revision
+ *     is never accepted.
  */
 @StoredName("data.verify-replay")
-public record VerifyReplayAction(Path target, long revision, long digest, Duration deadline)
+public record VerifyReplayAction(
+        Path target, long revision, long digest, Duration deadline, Optional<Boolean> acceptsDifference)
         implements ControlPlaneAction {
     /** Returns the location of the snapshot before it is verified. */
     public Path unverifiedPath() {
@@ -23,7 +27,10 @@ public record VerifyReplayAction(Path target, long revision, long digest, Durati
 
     @Override
     public String describe() {
-        return "verify the keys, values and leases at revision " + revision + ", and save the snapshot as " + target;
+        return (acceptsDifference.orElse(false)
+                        ? "verify that the data is not beyond revision "
+                        : "verify the keys, values and leases at revision ")
+                + revision + ", and save the snapshot as " + target;
     }
 
     @Override
@@ -38,6 +45,6 @@ public record VerifyReplayAction(Path target, long revision, long digest, Durati
 
     @Override
     public VerifyReplayAction remapLocalPaths(UnaryOperator<Path> paths, Map<String, Path> files) {
-        return new VerifyReplayAction(paths.apply(target), revision, digest, deadline);
+        return new VerifyReplayAction(paths.apply(target), revision, digest, deadline, acceptsDifference);
     }
 }

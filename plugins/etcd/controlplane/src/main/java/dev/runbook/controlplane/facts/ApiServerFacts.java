@@ -91,6 +91,11 @@ public record ApiServerFacts(String starter, Map<String, String> flags, List<Str
                 .orElse(hostAddresses);
     }
 
+    /** Returns the value of {@code --etcd-prefix}, with a leading and a final slash. */
+    public String keyPrefix() {
+        return ("/" + flag("etcd-prefix").orElse("registry") + "/").replaceAll("/+", "/");
+    }
+
     public boolean hasAddress(String address) {
         return resolveAddresses().stream()
                 .anyMatch(candidate -> candidate.equals(address) || isSameAddress(candidate, address));

@@ -50,6 +50,9 @@ public interface SnapshotReader {
 
     SpaceUsageSummary analyzeSpaceUsage(Path path);
 
+    /** Returns the offset of the byte that enables authentication in a downloaded snapshot, or empty if it is disabled. */
+    OptionalLong findAuthFlagOffset(Path path);
+
     /**
      * A breakdown of the space usage in an etcd database.
      *

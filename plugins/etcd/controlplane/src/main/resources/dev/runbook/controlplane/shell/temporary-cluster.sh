@@ -50,46 +50,45 @@ rb_find_temporary_processes() { # data-directory
     rb_pids=${rb_pids% }
 }
 
-# Copies a member's database, and fails if the database has changed since the plan read it. Both the source and the copy
-# are checked, because etcd may be running.
-rb_copy_checked() { # member-directory target meta-bytes sha256 seconds
-    rb_run_with_timeout "$5" cp -- "$1/member/snap/db" "$2"
-    for rb_path in "$1/member/snap/db" "$2"; do
-        rb_sum=$(head -c "$3" -- "$rb_path" | sha256sum)
-        [ "${rb_sum%% *}" = "$4" ] ||
-            rb_fail "the data in $1 has changed since the plan was created, so a member is still writing to it; create a new plan"
+# Copies a member's database. Every transaction changes a meta page, and etcd commits some each time that it starts. The
+# copy is therefore repeated until the source still has the copied meta pages.
+rb_copy_checked() { # member-directory target meta-bytes seconds
+    for _ in 1 2 3 4 5; do
+        rb_run_with_timeout "$4" cp -- "$1/member/snap/db" "$2"
+        [ "$(head -c "$3" -- "$2" | sha256sum)" != "$(head -c "$3" -- "$1/member/snap/db" | sha256sum)" ] || return 0
     done
+    rb_fail "the database in $1 changed during each of 5 attempts to copy it; stop etcd on this host, and create a new plan"
 }
 
 # Copies a member's data. The copied WAL is truncated at the end position that the plan read, and a record is appended
 # that marks all entries as committed.
-rb_copy_member() { # directory name member-directory meta-bytes sha256 seconds wal-directory segment end record
+rb_copy_member() { # directory name member-directory meta-bytes seconds wal-directory segment end record
     rb_require_temporary_directory "$1"
     rb_owns_temporary_directory "$1" || rb_refuse "$1 does not exist or was not created by this run"
     if rb_exists "$1/$2"; then rb_exit_already_done; fi
     rb_copy=$1/$2.part/member
     mkdir -p -- "$rb_copy/snap" "$rb_copy/wal"
-    rb_copy_checked "$3" "$rb_copy/snap/db" "$4" "$5" "$6"
-    for rb_file in "$3"/member/snap/*.snap "$3"/member/snap/*.snap.db "$7"/*.wal; do
+    rb_copy_checked "$3" "$rb_copy/snap/db" "$4" "$5"
+    for rb_file in "$3"/member/snap/*.snap "$3"/member/snap/*.snap.db "$6"/*.wal; do
         case $rb_file in
             *.wal) rb_target=$rb_copy/wal ;;
             *) rb_target=$rb_copy/snap ;;
         esac
-        [ ! -e "$rb_file" ] || rb_run_with_timeout "$6" cp -- "$rb_file" "$rb_target/"
-        [ "${rb_file##*/}" != "$8" ] || break
+        [ ! -e "$rb_file" ] || rb_run_with_timeout "$5" cp -- "$rb_file" "$rb_target/"
+        [ "${rb_file##*/}" != "$7" ] || break
     done
-    [ -e "$rb_copy/wal/$8" ] || rb_fail "$7/$8 was removed after the plan was created; create a new plan"
-    truncate -s "$9" -- "$rb_copy/wal/$8"
-    printf %b "${10}" >>"$rb_copy/wal/$8"
+    [ -e "$rb_copy/wal/$7" ] || rb_fail "$6/$7 was removed after the plan was created; create a new plan"
+    truncate -s "$8" -- "$rb_copy/wal/$7"
+    printf %b "$9" >>"$rb_copy/wal/$7"
     mv -- "$1/$2.part" "$1/$2"
 }
 
 # Creates a snapshot from a member's database. A snapshot is the database followed by its 32-byte SHA-256.
-rb_copy_database() { # directory path member-directory meta-bytes sha256 seconds
+rb_copy_database() { # directory path member-directory meta-bytes seconds
     rb_require_temporary_directory "$1"
     rb_owns_temporary_directory "$1" || rb_refuse "$1 does not exist or was not created by this run"
     if rb_exists "$2"; then rb_exit_already_done; fi
-    rb_copy_checked "$3" "$2.part" "$4" "$5" "$6"
+    rb_copy_checked "$3" "$2.part" "$4" "$5"
     rb_complete_snapshot "$2"
 }
 
@@ -114,6 +113,13 @@ rb_replace_temporary_log() { # directory name path segment
     rb_owns_temporary_directory "$1" || rb_refuse "$1 does not exist or was not created by this run"
     rm -f -- "$1/$2/member/wal/$4"
     ln -- "$3" "$1/$2/member/wal/$4"
+}
+
+# Clears the byte that enables authentication in the run's own copy of a snapshot.
+rb_disable_temporary_authentication() { # directory path offset
+    rb_require_temporary_directory "$1"
+    rb_owns_temporary_directory "$1" || rb_refuse "$1 does not exist or was not created by this run"
+    rb_output=$(dd if=/dev/zero of="$2" bs=1 count=1 seek="$3" conv=notrunc 2>&1) || rb_fail "$rb_output"
 }
 
 # Starts a member in a network namespace of its own. The isolation is "container" if the command creates the namespace.

@@ -3,6 +3,7 @@ package dev.runbook.etcd.bbolt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -78,7 +79,7 @@ public final class RemoteBboltFile<E extends Exception> {
         throw newTreeTooDeepException(top.get());
     }
 
-    /** Returns all entries of a small bucket, in key order. */
+    /** Returns all entries of a small bucket, in key order. Names have one ISO 8859-1 character for each byte. */
     public SequencedMap<String, byte[]> readBucketEntries(String bucket) throws E {
         var entries = new LinkedHashMap<String, byte[]>();
         var top = findBucket(bucket);
@@ -97,7 +98,7 @@ public final class RemoteBboltFile<E extends Exception> {
                 collectBucketEntries(fetchPage(page.getChildPageNumber(index)), entries, depth + 1);
             } else {
                 entries.put(
-                        MappedMemoryReader.decodeUtf8(page.key(index)),
+                        new String(MappedMemoryReader.copyToByteArray(page.key(index)), StandardCharsets.ISO_8859_1),
                         MappedMemoryReader.copyToByteArray(page.value(index)));
             }
         }

@@ -57,7 +57,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
     public void accept(LoggedChange change) {
         if (detail == Detail.ALL || change.kind() == LoggedChange.Kind.RANGE_DELETION) {
             addToGroup(change, change.kind() != LoggedChange.Kind.WRITE);
-        } else if (!change.isRoutine() && !isDerived(change.object())) {
+        } else if (!change.isRoutine(clock) && !isDerived(change.object())) {
             classify(change);
         }
     }
@@ -98,7 +98,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
         // The last value of an object that is older than the history is unknown, so its deletion is always listed.
         boolean controlled = (removed ? previous.orElse(state) : state).controlled();
         boolean statusUpdate = !deletion
-                && (STATUS_RESOURCES.contains(object.resource())
+                && ((STATUS_RESOURCES.contains(object.resource()) && clock.isKubernetesKey(change.key()))
                         || previous.filter(old -> old.generation() != 0 && old.generation() == state.generation())
                                 .isPresent());
         if (detail != Detail.OVERVIEW || !(controlled || statusUpdate)) {

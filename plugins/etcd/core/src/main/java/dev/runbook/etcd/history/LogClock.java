@@ -7,10 +7,12 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ public final class LogClock {
     private static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
     private final NavigableMap<Long, Instant> times = new TreeMap<>();
+    private final Set<String> prefixes = new HashSet<>();
 
     /** The times of the Lease renewals before and after an entry. */
     public record Interval(Optional<Instant> earliest, Optional<Instant> latest) {
@@ -42,14 +45,22 @@ public final class LogClock {
     public LogClock(WriteAheadLog.Span entries, long lastIndex) {
         for (long index = entries.firstIndex(); index <= lastIndex; index++) {
             for (var put : entries.getRequest(index).listPuts()) {
-                var time = CONTROL_PLANE_LEASE.matcher(put.key()).find()
-                        ? readRenewTime(put.value())
-                        : Optional.<Instant>empty();
+                var lease = CONTROL_PLANE_LEASE.matcher(put.key());
+                if (!lease.find()) {
+                    continue;
+                }
+                prefixes.add(put.key().substring(0, lease.start() + 1));
+                var time = readRenewTime(put.value());
                 if (time.isPresent() && !isDelayed(time.get())) {
                     times.put(index, time.get());
                 }
             }
         }
+    }
+
+    /** Returns whether a key has the {@code --etcd-prefix} of a control plane that renews its Leases in this log. */
+    boolean isKubernetesKey(String key) {
+        return prefixes.stream().anyMatch(key::startsWith);
     }
 
     private boolean isDelayed(Instant time) {

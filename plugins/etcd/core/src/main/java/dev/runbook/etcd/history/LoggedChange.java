@@ -42,9 +42,13 @@ public record LoggedChange(
         return RegistryKey.of(keyAsText());
     }
 
-    /** Returns whether the change concerns a Lease, an Event or the compaction marker of the API servers. */
-    public boolean isRoutine() {
-        return key.equals("compact_rev_key") || ROUTINE_RESOURCES.contains(object().resource());
+    /**
+     * Returns whether the change concerns a Lease, an Event or the compaction marker of the API servers. The name alone
+     * does not show that, because other applications also have keys such as {@code /shop/events/2026/1}.
+     */
+    public boolean isRoutine(LogClock clock) {
+        return key.equals("compact_rev_key")
+                || (clock.isKubernetesKey(key) && ROUTINE_RESOURCES.contains(object().resource()));
     }
 
     /** Describes the change without its value. The text may contain control characters. */

@@ -45,7 +45,11 @@ public record RegistryKey(String resource, String namespace, String name) {
         List<String> segments = key.startsWith("/") ? List.of(key.substring(1).split("/", -1)) : List.of();
         for (int prefix = 1; prefix <= MAX_PREFIX_SEGMENTS && prefix + 1 < segments.size(); prefix++) {
             if (WELL_KNOWN_RESOURCES.contains(segments.get(prefix))) {
-                return of(key, segments.subList(prefix, segments.size()));
+                var object = of(key, segments.subList(prefix, segments.size()));
+                // Events and Leases always have a namespace, so a key such as /shop/events/1 is neither.
+                if (!object.namespace.isEmpty() || !List.of("events", "leases").contains(object.resource)) {
+                    return object;
+                }
             }
         }
         return new RegistryKey("", "", key);

@@ -157,6 +157,18 @@ class RecordedHistoryTest {
                                 "/registry/persistentvolumes/data"));
     }
 
+    @Test
+    void hidesEventsAndLeasesOnlyUnderThePrefixOfAControlPlane() throws Exception {
+        send("/prod/leases/kube-system/kube-scheduler", 0, "encrypted");
+        var ordinary = List.of("/shop/events/1", "/shop/events/2026/1", "/shop/leases/cars/1", "/registry/events/a/b");
+        for (var key : ordinary) {
+            send(key, send(key, 0, "value"), "");
+        }
+        send("/prod/events/shop/web", send("/prod/events/shop/web", 0, "value"), "");
+
+        assertThat(listDeletions()).flatMap(ChangeGroup::keys).containsExactlyInAnyOrderElementsOf(ordinary);
+    }
+
     private List<ChangeGroup> listDeletions() throws Exception {
         try (var current = SnapshotFile.open(saveSnapshot(etcd, directory.resolve("now.db")))) {
             var history = new InferredHistory(readLog().lastSpan(), Optional.of(current.read()));

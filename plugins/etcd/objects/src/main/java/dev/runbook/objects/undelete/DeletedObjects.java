@@ -73,7 +73,7 @@ final class DeletedObjects implements ObjectSource {
     }
 
     private void track(LoggedChange change) {
-        if (change.isRoutine() || change.kind() == LoggedChange.Kind.RANGE_DELETION) {
+        if (change.isRoutine(changes.clock()) || change.kind() == LoggedChange.Kind.RANGE_DELETION) {
             return;
         }
         var key = change.keyAsText();

@@ -201,14 +201,6 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                         "a restore drill must download the snapshot in order to compare the restored members with it",
                         "omit --no-download"));
             }
-            if (snapshot.leftovers().authEnabled()) {
-                problems.add(Problem.onCommandLine(
-                        "snapshot-has-auth",
-                        "authentication is enabled in the snapshot, so only a user with the root role could run"
-                                + " the verification queries",
-                        "use a snapshot that was taken before authentication was enabled; do not disable"
-                                + " authentication for a drill, because every client could then read and write"));
-            }
             return problems;
         }
 
@@ -233,6 +225,14 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             actions.add(new TransferAction.SendFile(
                     snapshot.path(), uploaded, snapshot.size(), snapshot.sha256(), PathAttributes.PRIVATE_FILE));
 
+            boolean hasAuth = snapshot.leftovers().authEnabled();
+            if (hasAuth) {
+                long offset =
+                        context.snapshots().findAuthFlagOffset(snapshot.path()).orElseThrow();
+                actions.add(new TemporaryClusterAction.DisableAuthentication(scratch, uploaded, offset));
+                notes.add(
+                        "authentication is disabled in the temporary copy of the snapshot, so the drill does not test whether clients can log in");
+            }
             var members = IntStream.range(0, count)
                     .mapToObj(number -> new StartTemporaryMember(
                             scratch,
@@ -270,7 +270,8 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                         Optional.empty(),
                         spec,
                         PathAttributes.PRIVATE_DIRECTORY,
-                        parameters.skipHashCheck(),
+                        // The controller has verified the checksum of the unchanged snapshot.
+                        parameters.skipHashCheck() || hasAuth,
                         time));
             }
             actions.addAll(members);

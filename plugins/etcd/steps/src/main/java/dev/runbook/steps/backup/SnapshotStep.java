@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Saves a snapshot of the cluster from one member and verifies its hash. */
 public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters> {
@@ -255,8 +256,21 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                         target,
                         computeSnapshotTimeout(context, chosen))))
                 .outputs(outputs)
-                .warnings(parameters.encryptTo().isEmpty() ? List.of(createUnencryptedWarning(target)) : List.of())
+                .warnings(listWarnings(
+                        parameters,
+                        context,
+                        Optional.of(createUnencryptedWarning(target))
+                                .filter(_ -> parameters.encryptTo().isEmpty())))
                 .build();
+    }
+
+    /** A safety snapshot has no destination, and needs no warning about the v2 API because a restore has its own. */
+    private static List<Problem> listWarnings(
+            Parameters parameters, ControlPlaneContext context, Optional<Problem> accepted) {
+        var v2 = parameters.to().flatMap(_ -> SnapshotFileChecks.checkV2Api(context.cluster()));
+        return Stream.concat(accepted.stream(), v2.stream())
+                .map(Problem::asWarning)
+                .toList();
     }
 
     private static Problem createUnencryptedWarning(BackupTarget target) {
@@ -310,7 +324,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                         target,
                         computeSnapshotTimeout(context, context.host()))))
                 .outputs(outputs)
-                .warnings(problem.map(Problem::asWarning).stream().toList())
+                .warnings(listWarnings(parameters, context, problem))
                 .build();
     }
 
@@ -359,7 +373,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         return PlannedActions.builder()
                 .actions(actions.toList())
                 .outputs(outputs)
-                .warnings(noSpace.map(Problem::asWarning).stream().toList())
+                .warnings(listWarnings(parameters, context, noSpace))
                 .build();
     }
 

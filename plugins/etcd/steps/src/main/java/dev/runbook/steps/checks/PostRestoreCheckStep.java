@@ -109,7 +109,8 @@ public final class PostRestoreCheckStep extends ControlPlaneStep<PostRestoreChec
                                 member.access(),
                                 since,
                                 Optional.of(LeaderLeases.findComponents(context.cluster()))
-                                        .filter(leaders -> !leaders.isEmpty())),
+                                        .filter(leaders -> !leaders.isEmpty()),
+                                LeaderLeases.findCustomPrefix(context.cluster())),
                         context.timeoutOrDefault(DEFAULT_TIMEOUT),
                         ActionExecutionPhase.FORWARD));
     }

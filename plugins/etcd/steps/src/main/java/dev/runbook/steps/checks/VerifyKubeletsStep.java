@@ -13,6 +13,7 @@ import dev.runbook.controlplane.facts.CertificateFile;
 import dev.runbook.controlplane.model.ControlPlaneFlag;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.ControlPlaneStep;
+import dev.runbook.steps.shared.LeaderLeases;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,15 +69,16 @@ public final class VerifyKubeletsStep extends ControlPlaneStep<VerifyKubeletsSte
                 .toList();
         var access = context.facts().member().orElseThrow().access();
         long since = context.cluster().highestRevision().orElse(0);
+        var prefix = LeaderLeases.findCustomPrefix(context.cluster());
         var actions = new ArrayList<Action>();
         if (!repaired.isEmpty()) {
             actions.add(new WaitForProbeAction(
-                    new ControlPlaneProbe.KubeletHeartbeatProbe(access, since, repaired),
+                    new ControlPlaneProbe.KubeletHeartbeatProbe(access, since, repaired, prefix),
                     context.timeoutOrDefault(Duration.ofMinutes(3)),
                     FORWARD));
         }
         actions.add(new WaitForProbeAction(
-                new ControlPlaneProbe.KubeletHeartbeatProbe(access, since, List.of()),
+                new ControlPlaneProbe.KubeletHeartbeatProbe(access, since, List.of(), prefix),
                 context.timeoutOrDefault(REPORT_AFTER),
                 FORWARD));
         return PlannedActions.of(actions);

@@ -62,7 +62,9 @@ public final class ReleaseLeaderLeasesStep extends ControlPlaneStep<ReleaseLeade
                             : "runs once, on " + members.getFirst());
         }
         var member = context.facts().member().orElseThrow();
-        var keys = components.stream().map(LeaderLeases::getKey).toList();
+        var keys = components.stream()
+                .map(component -> LeaderLeases.getKey(context.cluster(), component))
+                .toList();
         return EtcdctlLocator.find(context.facts(), member)
                 .<StepPlan>map(etcdctl -> PlannedActions.of(
                         List.of(new EtcdDataAction.PutAndDeleteKeys(etcdctl, member.access(), Map.of(), keys))))

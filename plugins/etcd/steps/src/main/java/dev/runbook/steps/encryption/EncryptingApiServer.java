@@ -96,8 +96,7 @@ record EncryptingApiServer(
         var endpoints = Stream.of(server.flag("etcd-servers").orElse("").split(",", -1))
                 .flatMap(url -> EtcdConnectionConfig.fromUrl(url, Optional.of(tls)).stream())
                 .toList();
-        var prefix = "/" + server.flag("etcd-prefix").orElse("registry") + "/";
-        return new ApiServerStorage(endpoints, prefix.replaceAll("/+", "/"));
+        return new ApiServerStorage(endpoints, server.keyPrefix());
     }
 
     /** Requests the owner and mode of the configuration. Its content is left out, because a plan must not hold it. */

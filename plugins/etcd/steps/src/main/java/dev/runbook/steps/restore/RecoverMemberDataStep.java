@@ -18,6 +18,7 @@ import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
+import dev.runbook.controlplane.action.VerifyLogUnchangedAction;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.model.EtcdTool;
@@ -279,6 +280,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                     createTemporaryDirectoryAction(best.data().logBytes() + TemporaryMemberResources.WAL, memory),
                     new TemporaryClusterAction.CopyMemberData(
                             scratch, MEMBER_NAME, best.data().files(), timeout),
+                    new VerifyLogUnchangedAction(best.data()),
                     member,
                     new TemporaryClusterAction.AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout),
                     new TemporaryClusterAction.SaveTemporaryMemberData(
@@ -324,7 +326,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                     + " can be salvaged without starting etcd.");
             lines.add(
                     lost == 0
-                            ? "That database has every entry of the write-ahead log, so no write is lost:"
+                            ? "That database has every readable entry of the write-ahead log:"
                             : "This loses the last " + CountFormatter.format(lost, "raft entry", "raft entries")
                                     + " of the write-ahead log"
                                     + database.data()
@@ -352,6 +354,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                     createTemporaryDirectoryAction(0, 0),
                     new TemporaryClusterAction.CopyDatabase(
                             scratch, copy, best.data().files(), timeout),
+                    new VerifyLogUnchangedAction(best.data()),
                     new TransferAction.FetchFile(copy, target, timeout),
                     new TemporaryClusterAction.RemoveTemporaryDirectory(scratch));
         }

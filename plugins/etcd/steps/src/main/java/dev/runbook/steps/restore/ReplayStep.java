@@ -62,7 +62,8 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
             @Doc("Path of the snapshot file to write on the controller.")
             String to,
 
-            @Doc("Problem codes to accept. With `replay-differs`, the result is not compared with the prediction.")
+            @Doc(
+                    "Problem codes to accept. With `replay-differs`, a result that differs from the prediction is accepted, unless it is beyond the target.")
             List<String> allow,
 
             @Doc("Accept a copy of member/snap/db, which has no SHA-256 checksum.") @Default("false")
@@ -182,7 +183,7 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                         "for a copy of member/snap/db, pass -e skip_hash_check=true"));
             }
             var refused = problems.stream()
-                    .filter(problem -> problem.isError() && !parameters.allow().contains(problem.code()))
+                    .filter(problem -> problem.isError() && !isAccepted(problem.code()))
                     .toList();
             return refused.isEmpty()
                     ? StepPlan.PlannedActions.builder()
@@ -191,6 +192,13 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                             .warnings(problems.stream().map(Problem::asWarning).toList())
                             .build()
                     : new StepPlan.PlanningFailure(refused);
+        }
+
+        /** A file in the run's directory is the input of a restore, which would discard the writes after the replay. */
+        private boolean isAccepted(String code) {
+            return code.equals(ReplayFacts.SERVING_CODE)
+                    ? !Path.of(parameters.to()).startsWith(context.run().artifacts())
+                    : parameters.allow().contains(code);
         }
 
         private List<Action> listActions(SnapshotRestoreBinary tool) {
@@ -209,9 +217,12 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
             var result = scratch.path() + "/snapshot.db";
             int port = TemporaryMemberResources.FIRST_PORT;
             var verification = new VerifyReplayAction(
-                    Path.of(parameters.to()).toAbsolutePath(), replay.revision(), replay.digest(), timeout);
-            boolean verifies = !parameters.allow().contains(ReplayFacts.DIFFERS_CODE);
-            var actions = new ArrayList<Action>(List.of(
+                    Path.of(parameters.to()).toAbsolutePath(),
+                    replay.revision(),
+                    replay.digest(),
+                    timeout,
+                    Optional.of(isAccepted(ReplayFacts.DIFFERS_CODE)));
+            return List.of(
                     new TemporaryClusterAction.CreateTemporaryDirectory(scratch, disk, memory, Optional.empty()),
                     new TransferAction.SendFile(
                             snapshot.path(), base, snapshot.size(), snapshot.sha256(), PathAttributes.PRIVATE_FILE),
@@ -248,13 +259,9 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                             result,
                             timeout,
                             new TemporaryClusterAction.Fallback(List.of(), List.of())),
-                    new TransferAction.FetchFile(
-                            result, verifies ? verification.unverifiedPath() : verification.target(), timeout)));
-            if (verifies) {
-                actions.add(verification);
-            }
-            actions.add(new TemporaryClusterAction.RemoveTemporaryDirectory(scratch));
-            return actions;
+                    new TransferAction.FetchFile(result, verification.unverifiedPath(), timeout),
+                    verification,
+                    new TemporaryClusterAction.RemoveTemporaryDirectory(scratch));
         }
 
         private RestoredMemberSpec describeMember() {

@@ -25,6 +25,7 @@ import dev.runbook.steps.shared.RecoverySource;
 import dev.runbook.steps.shared.RestoreDirectoryLayout;
 import dev.runbook.steps.shared.RestorePreflightErrors;
 import dev.runbook.steps.shared.RevisionBump;
+import dev.runbook.steps.shared.SnapshotFileChecks;
 import dev.runbook.steps.shared.SnapshotRestoreBinary;
 import dev.runbook.steps.shared.SystemdUnitManager;
 import java.time.Duration;
@@ -106,6 +107,7 @@ final class RestorePlanner {
                 .map(Problem::asWarning)
                 .ifPresent(warnings::add);
         if (context.isFirstHost()) {
+            SnapshotFileChecks.checkV2Api(context.cluster()).ifPresent(warnings::add);
             RecoverySource.checkSnapshotIsNewest(context.cluster(), snapshot).ifPresent(warnings::add);
         }
         var spec = buildMemberSpec(member.get(), cluster, bump);

@@ -21,10 +21,12 @@ import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.ControlPlaneStep;
 import dev.runbook.steps.shared.EtcdConfigEditor;
+import dev.runbook.steps.shared.LostQuorumGuard;
 import dev.runbook.steps.shared.RestoreDirectoryLayout;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Switches an etcd member to the restored data, by renaming directories or editing its configuration. */
 public final class SwitchDataDirectoryStep extends ControlPlaneStep<SwitchDataDirectoryStep.Parameters> {
@@ -79,11 +81,20 @@ public final class SwitchDataDirectoryStep extends ControlPlaneStep<SwitchDataDi
                     "no earlier step restores a snapshot for the etcd member on this host",
                     "add a `restore` step for the same hosts before the `switch-data` step");
         }
+        var actions = new ActionListBuilder(context.predictedHostState());
+        RestoreDirectoryLayout.findRestoredMemberAt(context.predictedHostState(), layout.newDataDirectory())
+                .flatMap(restored -> LostQuorumGuard.createCheck(
+                        context.cluster(),
+                        context.host(),
+                        restored.revision() - restored.bump().orElse(0)))
+                .ifPresent(actions::add);
         try {
             if (parameters.strategy() == SwitchStrategy.RENAME && layout.canRenameDataDirectories()) {
-                return PlannedActions.of(layout.buildDataDirectorySwitchActions());
+                return PlannedActions.of(
+                        Stream.concat(actions.toList().stream(), layout.buildDataDirectorySwitchActions().stream())
+                                .toList());
             }
-            return planDataPathChange(context, layout);
+            return planDataPathChange(context, actions, layout);
         } catch (MemberConfigException | IllegalArgumentException e) {
             return context.createPlanningFailure(
                     "cannot-switch",
@@ -96,9 +107,9 @@ public final class SwitchDataDirectoryStep extends ControlPlaneStep<SwitchDataDi
         }
     }
 
-    private static StepPlan planDataPathChange(ControlPlaneContext context, RestoreDirectoryLayout layout)
+    private static StepPlan planDataPathChange(
+            ControlPlaneContext context, ActionListBuilder actions, RestoreDirectoryLayout layout)
             throws MemberConfigException {
-        var actions = new ActionListBuilder(context.predictedHostState());
         var diffs = editDataPaths(context, actions, layout);
         var warning = Problem.onHost(
                         context.host(),

@@ -1,5 +1,6 @@
 package dev.runbook.steps.shared;
 
+import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import java.util.List;
@@ -24,9 +25,18 @@ public final class LeaderLeases {
                 .toList();
     }
 
+    /** Returns the {@code --etcd-prefix} of the API servers, or empty if they use the default. */
+    public static Optional<String> findCustomPrefix(ClusterFacts cluster) {
+        return cluster.hosts().values().stream()
+                .flatMap(host -> ApiServerFacts.of(host).stream())
+                .map(ApiServerFacts::keyPrefix)
+                .filter(prefix -> !prefix.equals("/registry/"))
+                .findFirst();
+    }
+
     /** Returns the etcd key of a component's Lease. */
-    public static String getKey(String component) {
-        return "/registry/leases/kube-system/" + component;
+    public static String getKey(ClusterFacts cluster, String component) {
+        return findCustomPrefix(cluster).orElse("/registry/") + "leases/kube-system/" + component;
     }
 
     private static Optional<String> findConfiguration(HostFacts host, String component) {

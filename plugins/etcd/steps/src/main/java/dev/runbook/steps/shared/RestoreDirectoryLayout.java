@@ -206,7 +206,8 @@ public record RestoreDirectoryLayout(
                         : Optional.empty());
     }
 
-    private static Optional<RestoredMemberSpec> findRestoredMemberAt(PredictedHostState state, String path) {
+    /** Returns the member that a planned restore creates in a directory. */
+    public static Optional<RestoredMemberSpec> findRestoredMemberAt(PredictedHostState state, String path) {
         return state.findPathState(path)
                 .filter(PathState.Directory.class::isInstance)
                 .flatMap(directory -> ((PathState.Directory) directory).content())

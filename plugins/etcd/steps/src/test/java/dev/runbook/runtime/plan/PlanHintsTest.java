@@ -222,4 +222,28 @@ class PlanHintsTest {
         // No systemd drop-in is needed for a setting that is written to the unit's environment file.
         SamplePlans.requirePlan(planSteps(externalFactsWithDropIn("", "zzzz.conf"), edit));
     }
+
+    @Test
+    void warnsThatSnapshotsLackV2Keys() throws IOException {
+        var plans = new SamplePlans(
+                directory, FactEdits.editAllHosts(SampleFacts.external(), FactEdits.withFlag("enable-v2", "true")));
+        for (var planned : List.of(
+                plans.planBundled("restore.yml", plans.snapshotInput()),
+                plans.planBundled("backup.yml", "to=" + directory.resolve("new.db")))) {
+            assertThat(SamplePlans.requirePlan(planned).warnings())
+                    .map(Problem::code)
+                    .containsOnlyOnce("v2-keys-not-in-snapshot");
+        }
+    }
+
+    @Test
+    void releasesOnlyTheLeaderLeasesUnderTheEtcdPrefix() throws IOException {
+        var prefix = FactEdits.replaceInManifests("- kube-apiserver", "- kube-apiserver\n    - --etcd-prefix=/prod");
+        var plans = new SamplePlans(directory, FactEdits.editAllHosts(SampleFacts.stacked(), prefix));
+        assertThat(SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()))
+                        .steps()
+                        .toString())
+                .contains("/prod/leases/kube-system/kube-scheduler", "prefix=Optional[/prod/]")
+                .doesNotContain("/registry/leases/");
+    }
 }

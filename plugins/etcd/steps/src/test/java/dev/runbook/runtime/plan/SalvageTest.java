@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
+import dev.runbook.controlplane.action.VerifyLogUnchangedAction;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.FactEdits;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.controlplane.model.MemberDataFiles;
+import dev.runbook.steps.shared.LostQuorumGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -115,6 +117,31 @@ class SalvageTest {
                         .warnings())
                 .singleElement()
                 .satisfies(warning -> assertThat(warning.next()).contains("-e survivor=etcd2"));
+    }
+
+    private Plan planRestore(ClusterFacts facts) throws IOException {
+        var plans = new SamplePlans(directory, facts);
+        return SamplePlans.requirePlan(plans.planBundled("restore-lost-quorum.yml", plans.snapshotInput()));
+    }
+
+    @Test
+    void protectsWritesOfAClusterThatRegainsQuorum() throws IOException {
+        var old = FactEdits.copy(BEHIND, Map.of("revision", Optional.of(1L)));
+        var facts = factsWithoutQuorum(Map.of("etcd1", old));
+        var source = SamplePlans.requirePlan(planSalvage(facts, ""));
+        var restore = planRestore(facts);
+        for (var plan : List.of(source, restore)) {
+            assertThat(plan.steps().stream()
+                            .flatMap(step -> step.hosts().values().stream())
+                            .flatMap(host -> host.actions().stream()))
+                    .containsOnlyOnce(new VerifyLogUnchangedAction(old));
+        }
+
+        assertThat(LostQuorumGuard.checkBetween(source, restore)).isEmpty();
+        var longer = factsWithoutQuorum(Map.of("etcd1", FactEdits.copy(old, Map.of("index", 91L))));
+        assertThat(LostQuorumGuard.checkBetween(source, planRestore(longer))).isPresent();
+        assertThat(LostQuorumGuard.checkBetween(source, planRestore(SampleFacts.external())))
+                .isPresent();
     }
 
     private TemporaryClusterAction.Fallback planFallback(ClusterFacts facts, String fields) throws IOException {

@@ -287,6 +287,11 @@ public final class SamplePlans {
         }
 
         @Override
+        public OptionalLong findAuthFlagOffset(Path path) {
+            return library.findAuthFlagOffset(path);
+        }
+
+        @Override
         public Optional<Instant> findNewestObjectTime(Path path) {
             return library.findNewestObjectTime(path);
         }

@@ -24,6 +24,7 @@ import dev.runbook.controlplane.action.MembershipAction;
 import dev.runbook.controlplane.action.ReplaceKubeadmConfigAction;
 import dev.runbook.controlplane.action.StreamSnapshot;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
+import dev.runbook.controlplane.action.VerifyLogUnchangedAction;
 import dev.runbook.controlplane.action.VerifyReplayAction;
 import dev.runbook.controlplane.client.TunnelledMemberConnector;
 import dev.runbook.transport.shell.result.QueryResultParser;
@@ -48,6 +49,7 @@ public final class ControlPlaneExecutions {
             case ReplaceKubeadmConfigAction replace -> toCall(renderKubeadmConfigUpdate(replace));
             case StreamSnapshot stream -> toTask(tasks -> tasks.downloadSnapshot(stream));
             case VerifyReplayAction verify -> toTask(tasks -> tasks.verifyReplay(verify));
+            case VerifyLogUnchangedAction verify -> toTask(tasks -> tasks.verifyLogUnchanged(verify));
             case BackupAction backup -> toTask(tasks -> tasks.writeBackup(backup, id.run()));
             case AdvanceRaftIndexAction advance -> toTask(tasks -> tasks.advanceRaftLog(advance));
             case EncryptionAction.StageEncryptionConfig stage -> toTask(tasks -> tasks.stageEncryptionConfig(stage));

@@ -4,28 +4,35 @@ import static dev.runbook.transport.shell.script.ScriptArguments.formatOwner;
 import static dev.runbook.transport.shell.script.ScriptArguments.normalizePath;
 
 import dev.runbook.api.action.Execution;
+import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CountFormatter;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.controlplane.action.AdvanceRaftIndexAction;
 import dev.runbook.controlplane.action.BackupAction;
 import dev.runbook.controlplane.action.EncryptionAction;
 import dev.runbook.controlplane.action.StreamSnapshot;
+import dev.runbook.controlplane.action.VerifyLogUnchangedAction;
 import dev.runbook.controlplane.action.VerifyReplayAction;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.client.TunnelledMemberConnector;
 import dev.runbook.controlplane.shell.ControlPlaneScript;
+import dev.runbook.etcd.bbolt.CorruptPageException;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.history.KeyspaceDigest;
 import dev.runbook.etcd.snapshot.KeyspaceView;
 import dev.runbook.etcd.snapshot.SnapshotFile;
+import dev.runbook.etcd.wal.WalTailReader;
 import dev.runbook.transport.NodeSet;
 import dev.runbook.transport.shell.DownloadedFileWriter;
+import dev.runbook.transport.shell.NodeFileReader;
 import dev.runbook.transport.shell.RemoteShellNode;
 import dev.runbook.transport.shell.result.ActionResultParser;
 import dev.runbook.transport.shell.wire.Deadline;
+import dev.runbook.transport.shell.wire.ShellDisconnectedException;
 import dev.runbook.transport.shell.wire.Stopwatch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Executes the actions that need the controller, because they use an etcd client, an API client or a backup store. */
 final class ControllerTasks {
@@ -105,14 +113,19 @@ final class ControllerTasks {
         var path = Files.exists(action.unverifiedPath()) ? action.unverifiedPath() : action.target();
         try (var file = SnapshotFile.open(path)) {
             var keys = KeyspaceView.openAtLatestRevision(file);
-            if (keys.revision() != action.revision() || KeyspaceDigest.of(keys).content() != action.digest()) {
+            boolean isBeyond = keys.revision() > action.revision();
+            if (isBeyond
+                    || (!action.acceptsDifference().orElse(false)
+                            && (keys.revision() != action.revision()
+                                    || KeyspaceDigest.of(keys).content() != action.digest()))) {
                 Files.deleteIfExists(action.unverifiedPath());
                 return ActionResultParser.createFailedResult(
                         "the replayed data at revision " + keys.revision()
                                 + " differs from the prediction for revision " + action.revision()
-                                + ". Either a short lease expired before the temporary member stopped, in which case"
-                                + " you can try again, or etcd authentication denied a write in the log. To accept"
-                                + " etcd's result, pass -e allow=replay-differs",
+                                + ". Try again, because a short lease may have expired before the temporary member stopped. "
+                                + (isBeyond
+                                        ? "A result beyond the target is never accepted. If the failure repeats, choose an earlier revision"
+                                        : "To accept etcd's result, pass -e allow=replay-differs"),
                         watch);
             }
             Files.move(path, action.target());
@@ -121,6 +134,40 @@ final class ControllerTasks {
             return ActionResultParser.createFailedResult(
                     "cannot verify and save the replayed snapshot: " + e.getMessage(), watch);
         }
+    }
+
+    ActionResult verifyLogUnchanged(VerifyLogUnchangedAction action) {
+        var log = new WalTailReader();
+        try {
+            var names = node.query(List.of(new HostQuery.DirectoryListingQuery(action.directory())), action.deadline())
+                                    .getFirst()
+                            instanceof HostQueryResult.NameList(var found)
+                    ? found
+                    : List.<String>of();
+            var later = names.stream()
+                    .filter(name -> name.endsWith(".wal") && name.compareTo(action.segment()) > 0)
+                    .sorted();
+            for (var name : Stream.concat(Stream.of(action.segment()), later).toList()) {
+                log.startNextSegment();
+                try (var segment = NodeFileReader.open(node, action.directory() + "/" + name)) {
+                    byte[] chunk;
+                    do {
+                        chunk = segment.readNBytes(1 << 20);
+                    } while (chunk.length > 0 && log.readChunk(chunk));
+                }
+            }
+        } catch (IOException | NodeUnreachableException | ShellDisconnectedException | CorruptPageException e) {
+            return ActionResultParser.createFailedResult(
+                    "cannot read the write-ahead log in " + action.directory() + ": " + e.getMessage(), watch);
+        }
+        var end = log.getLogEnd();
+        // The index is 0 if the last entry is in an earlier segment.
+        return end.index() == 0 || (end.index() == action.index() && end.term() == action.term())
+                ? new ActionResult.SuccessResult(watch.elapsed())
+                : ActionResultParser.createFailedResult(
+                        "the write-ahead log in " + action.directory()
+                                + " has changed since the plan was created, so the cluster regained quorum and may have acknowledged writes. Run `runbook doctor`. If a recovery is still needed, stop etcd on every member and create a new plan",
+                        watch);
     }
 
     ActionResult rewriteObjects(EncryptionAction.RewriteEncryptedObjects action) {

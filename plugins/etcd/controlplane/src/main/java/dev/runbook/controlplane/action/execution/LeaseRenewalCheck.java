@@ -17,10 +17,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * revisions, so the check is independent of clocks and encryption.
  */
 final class LeaseRenewalCheck {
-    private static final String NODES = "/registry/minions/";
-    private static final String NODE_LEASES = "/registry/leases/kube-node-lease/";
-    private static final String LEADER_LEASES = "/registry/leases/kube-system/";
-    private static final String API_SERVER_LEASES = "/registry/masterleases/";
+    private static final String NODES = "minions/";
+    private static final String NODE_LEASES = "leases/kube-node-lease/";
+    private static final String LEADER_LEASES = "leases/kube-system/";
+    private static final String API_SERVER_LEASES = "masterleases/";
     private static final List<String> LEADERS =
             List.of("kube-controller-manager", "kube-scheduler", "cloud-controller-manager");
 
@@ -33,7 +33,8 @@ final class LeaseRenewalCheck {
      * Checks that all Kubernetes leases were renewed. A failure lists the components that did not renew, with a remedy
      * for each. Passes with a warning if etcd contains no leases.
      */
-    static ProbeResult checkLeaseRenewals(EtcdMemberClient member, long since, List<String> requiredLeaders)
+    static ProbeResult checkLeaseRenewals(
+            EtcdMemberClient member, String prefix, long since, List<String> requiredLeaders)
             throws MemberUnreachableException {
         var alarms = member.listAlarms();
         if (!alarms.isEmpty()) {
@@ -43,8 +44,8 @@ final class LeaseRenewalCheck {
                     + EtcdAlarms.describe(alarms) + "; " + EtcdAlarms.suggestRemedy(alarms)));
         }
         var problems = new ArrayList<String>();
-        var nodeLeases = readModRevisions(member, NODE_LEASES);
-        var known = readModRevisions(member, NODES).keySet();
+        var nodeLeases = readModRevisions(member, prefix + NODE_LEASES);
+        var known = readModRevisions(member, prefix + NODES).keySet();
         var nodes = known.stream()
                 .filter(node -> nodeLeases.getOrDefault(node, 0L) <= since)
                 .toList();
@@ -54,8 +55,8 @@ final class LeaseRenewalCheck {
                 nodes,
                 "restart the kubelet on each of these nodes; if a machine is permanently gone, run `kubectl delete"
                         + " node NAME`");
-        var leaders = readModRevisions(member, LEADER_LEASES);
-        var apiServers = readModRevisions(member, API_SERVER_LEASES);
+        var leaders = readModRevisions(member, prefix + LEADER_LEASES);
+        var apiServers = readModRevisions(member, prefix + API_SERVER_LEASES);
         if (known.isEmpty() && leaders.isEmpty() && apiServers.isEmpty()) {
             return new ProbeResult.ProbeSuccess(
                     Optional.of("etcd contains no Kubernetes leases, so nothing was checked"));
@@ -90,23 +91,23 @@ final class LeaseRenewalCheck {
      *     time
      * @param required the names of the nodes to check, or empty to check all nodes
      */
-    static ProbeResult checkKubelets(EtcdMemberClient member, long since, List<String> required)
+    static ProbeResult checkKubelets(EtcdMemberClient member, String prefix, long since, List<String> required)
             throws MemberUnreachableException {
-        var known = readModRevisions(member, NODES).keySet();
+        var known = readModRevisions(member, prefix + NODES).keySet();
         if (known.isEmpty()) {
             return new ProbeResult.ProbeSuccess(
-                    Optional.of("etcd contains no nodes under " + NODES + ", so no kubelets were checked"));
+                    Optional.of("etcd contains no nodes under " + prefix + NODES + ", so no kubelets were checked"));
         }
         // An API server creates its lease at startup. Any revision after the creation of that lease was therefore
         // written after this run restarted the API servers.
         var start = new AtomicLong(since);
-        member.visitKeys(0, API_SERVER_LEASES, key -> start.accumulateAndGet(key.createRevision(), Math::max));
+        member.visitKeys(0, prefix + API_SERVER_LEASES, key -> start.accumulateAndGet(key.createRevision(), Math::max));
         if (start.get() == 0) {
             return new ProbeResult.ProbeFailure(
                     "cannot check whether the kubelets have reconnected, because etcd contains no API server lease"
                             + " that shows when the API servers started");
         }
-        var leases = readModRevisions(member, NODE_LEASES);
+        var leases = readModRevisions(member, prefix + NODE_LEASES);
         var disconnected = (required.isEmpty() ? known : required)
                 .stream()
                         .filter(node -> leases.getOrDefault(node, 0L) <= start.get())

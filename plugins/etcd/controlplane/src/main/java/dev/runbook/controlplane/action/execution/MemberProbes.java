@@ -316,14 +316,18 @@ public record MemberProbes(MemberConnector members) {
             throws NodeUnreachableException, MemberUnreachableException {
         try (var member = members.open(probe.access())) {
             return LeaseRenewalCheck.checkLeaseRenewals(
-                    member, probe.since(), probe.leaders().orElse(List.of()));
+                    member,
+                    probe.prefix().orElse("/registry/"),
+                    probe.since(),
+                    probe.leaders().orElse(List.of()));
         }
     }
 
     public ProbeResult checkKubeletsConnected(ControlPlaneProbe.KubeletHeartbeatProbe probe)
             throws NodeUnreachableException, MemberUnreachableException {
         try (var member = members.open(probe.access())) {
-            return LeaseRenewalCheck.checkKubelets(member, probe.since(), probe.nodes());
+            return LeaseRenewalCheck.checkKubelets(
+                    member, probe.prefix().orElse("/registry/"), probe.since(), probe.nodes());
         }
     }
 

@@ -31,7 +31,6 @@ final class TemporaryClusterScriptRenderer {
                         copy.name(),
                         normalizePath(files.dataDirectory()),
                         Integer.toString(files.metaBytes()),
-                        files.metaSha256(),
                         formatSeconds(copy.deadline()),
                         normalizePath(files.walDirectory()),
                         files.segment(),
@@ -45,7 +44,6 @@ final class TemporaryClusterScriptRenderer {
                         normalizePath(copy.path()),
                         normalizePath(copy.files().dataDirectory()),
                         Integer.toString(copy.files().metaBytes()),
-                        copy.files().metaSha256(),
                         formatSeconds(copy.deadline()));
             case TemporaryClusterAction.ReplaceLog log ->
                 List.of(
@@ -54,6 +52,12 @@ final class TemporaryClusterScriptRenderer {
                         log.name(),
                         normalizePath(log.path()),
                         ReplayLogWriter.SEGMENT);
+            case TemporaryClusterAction.DisableAuthentication disable ->
+                List.of(
+                        "rb_disable_temporary_authentication",
+                        disable.directory(),
+                        normalizePath(disable.path()),
+                        Long.toString(disable.offset()));
             case TemporaryClusterAction.StartTemporaryMember start -> renderTemporaryMemberStart(start);
             case TemporaryClusterAction.AwaitTemporaryMembers await ->
                 concatArguments(

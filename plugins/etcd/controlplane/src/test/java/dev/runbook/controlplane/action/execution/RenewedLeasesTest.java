@@ -71,9 +71,17 @@ class RenewedLeasesTest {
 
             // A lease that the run has released must be acquired again.
             var leaders = Optional.of(List.of("kube-controller-manager", "kube-scheduler"));
-            assertThat(node.evaluateProbe(new ControlPlaneProbe.LeaseRenewalProbe(access, 1, leaders), SHORT_TIMEOUT)
+            assertThat(node.evaluateProbe(
+                                    new ControlPlaneProbe.LeaseRenewalProbe(access, 1, leaders, Optional.empty()),
+                                    SHORT_TIMEOUT)
                             .toString())
                     .contains("leases were not renewed by controllers kube-controller-manager (");
+
+            // Another control plane in the same etcd has its own leases.
+            etcd.etcdctl("put", "/prod/leases/kube-system/kube-controller-manager", "x");
+            var other = new ControlPlaneProbe.LeaseRenewalProbe(access, 1, leaders, Optional.of("/prod/"));
+            assertThat(node.evaluateProbe(other, SHORT_TIMEOUT).toString())
+                    .contains("leases were not renewed by controllers kube-scheduler (");
         }
     }
 

@@ -41,6 +41,7 @@ import dev.runbook.controlplane.action.MembershipAction;
 import dev.runbook.controlplane.action.ReplaceKubeadmConfigAction;
 import dev.runbook.controlplane.action.StreamSnapshot;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
+import dev.runbook.controlplane.action.VerifyLogUnchangedAction;
 import dev.runbook.controlplane.action.VerifyReplayAction;
 import dev.runbook.controlplane.model.ApiServerAccess;
 import dev.runbook.controlplane.model.BackupTarget;
@@ -176,7 +177,9 @@ final class ScriptExamples {
                         new TemporaryClusterAction.Fallback(List.of("cp2"), List.of("Salvage the database."))),
                 new TemporaryClusterAction.RemoveTemporaryDirectory(SCRATCH),
                 new TemporaryClusterAction.ReplaceLog(SCRATCH, "replay", SCRATCH.path() + "/replay.wal"),
-                new VerifyReplayAction(Path.of("/tmp/point.db"), 42, 7, MINUTE),
+                new VerifyReplayAction(Path.of("/tmp/point.db"), 42, 7, MINUTE, Optional.empty()),
+                new VerifyLogUnchangedAction("/var/lib/etcd/member/wal", "0.wal", 2, 42),
+                new TemporaryClusterAction.DisableAuthentication(SCRATCH, SCRATCH.path() + "/snapshot.db", 4242),
                 new StreamSnapshot(ACCESS, Optional.empty(), Path.of("/tmp/snap.db"), MINUTE),
                 new BackupAction.BackUpSnapshot(ACCESS, Optional.of("/d/member/snap/db"), TARGET, MINUTE),
                 new BackupAction.BackUpFiles("kubeadm", List.of("/etc/kubernetes/pki"), List.of(), TARGET, MINUTE),
