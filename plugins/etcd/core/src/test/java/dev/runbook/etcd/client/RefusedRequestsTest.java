@@ -55,6 +55,7 @@ class RefusedRequestsTest {
     @TempDir
     private Path directory;
 
+    @SuppressWarnings("NullAway.Init") // The version of the member is a parameter of the test.
     private LocalEtcd etcd;
 
     @AfterEach
