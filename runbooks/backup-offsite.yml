@@ -19,6 +19,7 @@ inputs:
   sign_with: {type: path, default: '', description: 'Private SSH key, without a passphrase, that signs the backup. Restoring unsigned host files requires allow=unsigned-host-files'}
 
 steps:
+  - include: parts/compare-members.yml
   # The snapshot is taken from a follower to avoid adding load to the leader.
   - name: Write a snapshot to the store
     snapshot:
@@ -33,5 +34,3 @@ steps:
       encrypt_to: ${{ inputs.encrypt_to }}
       sign_with: ${{ inputs.sign_with }}
     timeout: 5m
-  # The comparison runs last, so that the backup is saved even if the members differ.
-  - include: parts/compare-members.yml

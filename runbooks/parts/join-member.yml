@@ -20,9 +20,9 @@ steps:
       units_only: true
       flags:
         initial-cluster: ${{ inputs.initial_cluster }}
-  # Checks that the members agree on the cluster ID, the leader and HashKV (up to 100 MB), and that no member is a learner.
+  # Checks that the members agree on the cluster ID, the leader and HashKV, and that no member is a learner.
   - name: Verify every member
-    verify: {etcd: true}
+    verify: {etcd: true, hash_kv: true}
   # Updates one API server at a time, and only if its --etcd-servers lists the members. With kubeadm, each API server uses only
   # its local member.
   - name: Add the member to the API servers' etcd endpoints

@@ -60,8 +60,8 @@ final class BackupCreateCommand implements Callable<Integer> {
             required = true,
             split = ",",
             paramLabel = "URL",
-            description = "The client URL of an etcd member, such as https://10.0.0.11:2379. Specify all members if"
-                    + " possible.")
+            description = "The client URL of an etcd member, such as https://10.0.0.11:2379. Specify all members,"
+                    + " so that their data is compared first.")
     List<String> endpoints = new ArrayList<>();
 
     @Option(
@@ -111,7 +111,7 @@ final class BackupCreateCommand implements Callable<Integer> {
         var terminal = Terminal.forCurrentProcess(output);
         var members = createMemberSelector();
         var chosen = members.selectMemberForBackup(parseEndpoints());
-        chosen.skipReasons().forEach(reason -> terminal.printNote("runbook: " + reason));
+        chosen.warnings().forEach(reason -> terminal.printNote("runbook: " + reason));
         var target = new BackupTarget(
                 url.replaceFirst("/+$", ""),
                 BackupName.generateForNewBackup(url, Instant.now(), chosen.revision())
@@ -127,6 +127,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                 minutes == null ? StreamSnapshot.computeSnapshotTimeout(chosen.size()) : Duration.ofMinutes(minutes),
                 (bytes, total) -> progress.onProgress("snapshot of " + chosen.name(), bytes, total));
         var manifest = writeBackup(writer, target, source);
+        DefaultBackupWriter.findWarning(manifest).ifPresent(warning -> terminal.printNote("runbook: " + warning));
         terminal.printResult(
                 BackupFormatter.toJsonLine(manifest, target.signingKey().isPresent()),
                 target.location() + ": snapshot of " + chosen.name() + ", "

@@ -4,6 +4,7 @@ import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.step.Durations;
 import dev.runbook.backup.catalog.BackupCatalog;
+import dev.runbook.backup.catalog.BackupContinuity;
 import dev.runbook.backup.catalog.BackupPruner;
 import dev.runbook.backup.catalog.ClusterBackupCatalog;
 import dev.runbook.backup.retention.RetentionInterval;
@@ -17,6 +18,7 @@ import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +33,8 @@ import picocli.CommandLine.Parameters;
         name = "prune",
         description = {
             "Shows which backups of each cluster the --keep options retain. With --yes, deletes the other backups.",
-            "The newest complete backup and the newest verified backup of each cluster are always retained."
+            "The newest complete backup and the newest verified backup of each cluster are always retained.",
+            "So is the last backup before etcd lost data, until --delete names it."
         })
 final class BackupPruneCommand implements Callable<Integer> {
     @Parameters(paramLabel = "STORE", description = BackupAccessOptions.STORE_DESCRIPTION)
@@ -93,6 +96,13 @@ final class BackupPruneCommand implements Callable<Integer> {
     Long gigabytes;
 
     @Option(
+            names = "--delete",
+            paramLabel = "NAME",
+            description =
+                    "Delete this backup, which is otherwise retained because later backups may lack its writes. Can be repeated.")
+    List<String> named = new ArrayList<>();
+
+    @Option(
             names = {"-y", "--yes"},
             description = "Delete the backups that the --keep options do not retain. Without this option, nothing is"
                     + " deleted.")
@@ -111,8 +121,18 @@ final class BackupPruneCommand implements Callable<Integer> {
         var terminal = access.createTerminal();
         try (var store = access.openStore(url)) {
             // List the backups immediately before pruning, so that no deletion is based on stale data.
-            for (var cluster : BackupCatalog.read(store, access.readAllowedSigners(), Instant.now())
-                    .clusters()) {
+            var clusters = BackupCatalog.read(store, access.readAllowedSigners(), Instant.now())
+                    .clusters();
+            var unknown = new ArrayList<>(named);
+            clusters.forEach(cluster -> new BackupContinuity(cluster.backups())
+                    .listProtected()
+                    .forEach(name -> unknown.remove(name.baseName())));
+            if (!unknown.isEmpty()) {
+                throw new UsageException(
+                        "--delete " + unknown.getFirst()
+                                + " is not a backup whose writes later backups may lack; run the command without --delete to see those backups");
+            }
+            for (var cluster : clusters) {
                 pruneBackups(terminal, store, cluster, policy);
             }
         } catch (BackupStoreException e) {
@@ -140,8 +160,11 @@ final class BackupPruneCommand implements Callable<Integer> {
             Terminal terminal, BackupStore store, ClusterBackupCatalog cluster, RetentionPolicy policy)
             throws BackupStoreException {
         var pruner = new BackupPruner(cluster);
-        for (var decision : pruner.decideWhichBackupsToKeep(policy, Instant.now())) {
-            var backup = decision.backup();
+        for (var byPolicy : pruner.decideWhichBackupsToKeep(policy, Instant.now())) {
+            var backup = byPolicy.backup();
+            var decision = named.contains(backup.name().baseName())
+                    ? new BackupPruner.PruneDecision(backup, false, "named by --delete")
+                    : byPolicy;
             List<String> refusals = List.of();
             if (!decision.kept()) {
                 refusals = yes ? pruner.deleteBackup(store, backup) : refusals;

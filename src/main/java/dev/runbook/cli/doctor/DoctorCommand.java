@@ -14,6 +14,9 @@ import dev.runbook.cli.terminal.ReportFile;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cluster.health.HealthHistory;
 import dev.runbook.cluster.health.MemberHealth;
+import dev.runbook.controlplane.action.ControlPlaneProbe.BestEffortConsistencyProbe;
+import dev.runbook.controlplane.client.MemberComparison;
+import dev.runbook.controlplane.model.BackupTarget;
 import dev.runbook.doctor.diagnosis.Diagnosis;
 import dev.runbook.doctor.evidence.Evidence;
 import dev.runbook.doctor.evidence.LatestBackup;
@@ -119,17 +122,22 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         var terminal = Terminal.forCurrentProcess(output);
         var inventories = inventory.requireInventories();
-        var backup = findLatestBackup(terminal);
+        var latest = findLatestBackups(terminal);
         var opened = DoctorSession.open(terminal, inventories, output.inventoryArguments(), connections);
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT.number();
         }
         try (var session = opened.get()) {
             var history = new HealthHistory(intervals, session.clock());
+            var hashed = Optional.<MemberComparison>empty();
             while (true) {
-                var evidence = session.collectEvidence(List.of(), !watch).withBackup(backup);
+                var evidence = session.collectEvidence(List.of(), !watch);
                 if (!watch) {
                     evidence = session.awaitSettled(evidence);
+                }
+                evidence = session.compareCopies(evidence, latest, hashed);
+                if (evidence.facts().largestDatabaseBytes() > BestEffortConsistencyProbe.MAX_HASHED_BYTES) {
+                    hashed = Optional.of(evidence.members());
                 }
                 if (intervals > 0 && evidence.canMeasureLatency() && !session.needsConfirmation(evidence)) {
                     evidence = evidence.withMeasurements(
@@ -166,9 +174,9 @@ public final class DoctorCommand implements Callable<Integer> {
         return diagnosis.causes().isEmpty() ? ExitCode.DONE : ExitCode.CHANGES;
     }
 
-    private Optional<LatestBackup> findLatestBackup(Terminal terminal) throws IOException, UsageException {
+    private List<LatestBackup> findLatestBackups(Terminal terminal) throws IOException, UsageException {
         if (backups == null) {
-            return Optional.empty();
+            return List.of();
         }
         var location = BackupLocation.parse(
                 backups.contains("://")
@@ -183,7 +191,13 @@ public final class DoctorCommand implements Callable<Integer> {
             if (found.backup().isEncrypted() && connector.readAgeIdentities().equals(AgeDecryptionKeys.NONE)) {
                 keyOptions.addAll(List.of("--identity", "KEY_FILE"));
             }
-            return Optional.of(LatestBackup.of(location.store(), found.backup(), keyOptions));
+            var all = new ArrayList<>(List.of(LatestBackup.of(location.store(), found.backup(), keyOptions)));
+            for (var name : found.uncontinued()) {
+                var selector = new BackupLocation.BackupSelector.BackupNameSelector(name, BackupTarget.SNAPSHOT);
+                var earlier = BackupFinder.findBackup(store, selector, connector.readAllowedSigners(), Instant.now());
+                all.add(LatestBackup.of(location.store(), earlier.backup(), keyOptions));
+            }
+            return all;
         }
     }
 

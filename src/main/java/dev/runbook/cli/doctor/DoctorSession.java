@@ -9,11 +9,14 @@ import dev.runbook.cli.inventory.SudoPasswordProvider;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cluster.facts.RunningClusterReader;
+import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.doctor.diagnosis.Diagnoser;
 import dev.runbook.doctor.diagnosis.Diagnosis;
 import dev.runbook.doctor.diagnosis.ShellCommandBuilder;
 import dev.runbook.doctor.evidence.Evidence;
 import dev.runbook.doctor.evidence.EvidenceCollector;
+import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.doctor.evidence.LocalRunRecords;
 import dev.runbook.doctor.evidence.ServiceEvidence;
 import dev.runbook.inventory.source.SudoPasswordAvailability;
@@ -26,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,6 +107,26 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
                                 + " s before a second examination, because " + reason + "."));
     }
 
+    /**
+     * Compares the members with each other and with the backups.
+     *
+     * @param backups the latest backup, followed by the earlier backups whose writes it may lack
+     * @param earlier a comparison of the members to use instead, because hashing a large database delays writes
+     */
+    Evidence compareCopies(Evidence evidence, List<LatestBackup> backups, Optional<MemberComparison> earlier) {
+        var reader = new RunningClusterReader(nodes(), evidence.facts());
+        var compared = backups.stream()
+                .map(backup -> backup.withCluster(reader.readFingerprint(backup.data())))
+                .toList();
+        var selected = compared.stream()
+                .filter(backup -> backup.isMissingFromCluster()
+                        || (backup.cluster().isEmpty()
+                                && backups.getFirst().data().hasNeverStoredKey()))
+                .max(Comparator.comparingLong(backup -> backup.data().revision()))
+                .or(() -> compared.stream().findFirst());
+        return evidence.withCopies(earlier.orElseGet(reader::compareMembers), selected);
+    }
+
     /** A diagnosis with the latest evidence on which it rests. */
     record Examination(Evidence evidence, Diagnosis diagnosis) {}
 
@@ -122,7 +146,8 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
         terminal.printNote("Examining the hosts again in " + Diagnoser.CONFIRMATION_PAUSE.toSeconds()
                 + " s to confirm the diagnosis.");
         Thread.sleep(Diagnoser.CONFIRMATION_PAUSE);
-        var repeated = collectEvidence(List.of(), false).withBackup(evidence.backup());
+        var repeated = compareCopies(
+                collectEvidence(List.of(), false), evidence.backup().stream().toList(), Optional.empty());
         return new Examination(repeated, Diagnoser.diagnose(repeated, Optional.of(evidence), commands, expiryWarning));
     }
 

@@ -13,13 +13,15 @@ import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Prints the diagnosis of {@code runbook doctor} after a run was refused because the cluster is unhealthy. */
 public final class RefusedRunDiagnosis {
     /** The codes of the problems that concern the health of the cluster, as opposed to the inputs of the run. */
-    private static final Set<String> HEALTH_CODES = Set.of(
-            ("alarm cannot-restart certificate-expired etcd-has-quorum host-not-responding kubelet-down learner-exists"
+    private static final Set<String> HEALTH_CODES =
+            Set.of(("alarm cannot-restart certificate-expired cluster-lacks-writes etcd-has-quorum"
+                            + " host-not-responding kubelet-down learner-exists"
                             + " member-only-stopped member-query-failed member-unavailable member-unreachable"
                             + " member-version members-in-different-clusters no-member-reachable no-quorum"
                             + " nothing-to-salvage other-member-down stray-manifest unreachable unreadable")
@@ -57,7 +59,7 @@ public final class RefusedRunDiagnosis {
             return;
         }
         try (var session = opened.get()) {
-            var evidence = session.collectEvidence(problems, false);
+            var evidence = session.compareCopies(session.collectEvidence(problems, false), List.of(), Optional.empty());
             var diagnosis = session.diagnose(evidence, DoctorSession.DEFAULT_EXPIRY_WARNING)
                     .diagnosis();
             if (evidence.facts().members().isEmpty()

@@ -191,8 +191,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                     .map(backup -> new StoredSnapshot(
                             resolveLocalPath(backup.location()).orElseThrow(),
                             backup.taken(),
-                            backup.revision(),
-                            backup.clusterId()))
+                            backup.data().revision(),
+                            backup.data().clusterId()))
                     .toList();
         } catch (IOException | UsageException e) {
             throw new IOException(CommandError.of(e).map(CommandError::text).orElse(e.getMessage()), e);

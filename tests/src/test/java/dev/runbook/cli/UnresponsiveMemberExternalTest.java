@@ -150,12 +150,12 @@ class UnresponsiveMemberExternalTest {
         lastNode().exec("systemctl restart etcd").requireSuccess("restart etcd");
         members.awaitHealthy();
         var backup = runBackup(directory.resolve("backup.db")).expect(ExitCode.DONE);
-        assertThat(backup.stdout()).contains("cannot compare the members' KV hashes at revision " + revision);
+        assertThat(backup.stdout()).doesNotContain("the members were not compared");
         members.writeUniqueObject("later");
         assertThat(runBackup(directory.resolve("later.db"))
                         .expect(ExitCode.DONE)
                         .stdout())
-                .doesNotContain("cannot compare the members' KV hashes");
+                .doesNotContain("the members were not compared");
     }
 
     @Test

@@ -41,8 +41,11 @@ record JsonDiagnosis(CliResult result, String status, List<RootCause> causes) {
     static JsonDiagnosis obtain(Operator operator) {
         var arguments = new ArrayList<>(List.of("doctor", "--json", "--duration", "0s"));
         arguments.addAll(operator.cluster().connectionArguments(operator.login()));
-        var result = operator.program().run(arguments);
-        return new JsonDiagnosis(
+        return parse(operator.program().run(arguments));
+}
+
+static JsonDiagnosis parse(CliResult result) {
+return new JsonDiagnosis(
                 result,
                 selectLines(result, "verdict")
                         .map(line -> line.required("status").asString())

@@ -77,8 +77,7 @@ record VerificationTableRow(
                                 each,
                                 host,
                                 VerificationState.EQUAL,
-                                each.predicted()
-                                        + note.map(more -> "; note: " + more).orElse(""));
+                                note.map(more -> "note: " + more).orElse(each.predicted()));
                     case ActionResult.UnchangedResult _ -> toRow(each, host, VerificationState.EQUAL, each.predicted());
                     case ActionResult.NotStartedResult _ -> toRow(each, host, VerificationState.NOT_REACHED, "");
                     case ActionResult other ->

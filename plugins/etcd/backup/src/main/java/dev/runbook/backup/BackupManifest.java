@@ -1,6 +1,8 @@
 package dev.runbook.backup;
 
 import dev.runbook.api.model.StoredName;
+import dev.runbook.etcd.copies.DataFingerprint;
+import dev.runbook.etcd.copies.SampledWrite;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +74,8 @@ public record BackupManifest(
      * @param hashKv a member's HashKV at that revision, if a member could be queried
      * @param objects the number of live Kubernetes objects by resource, such as {@code deployments}, or empty if the
      *     objects could not be counted
+     * @param writes the sampled writes, or empty in a manifest from before this field existed
+     * @param lacksWritesOf the earlier backups whose writes this backup may lack, or empty if they were not compared
      */
     @StoredName("Snapshot")
     public record Snapshot(
@@ -81,11 +85,23 @@ public record BackupManifest(
             List<Member> members,
             long revision,
             Optional<HashKv> hashKv,
-            SortedMap<String, Long> objects)
+            SortedMap<String, Long> objects,
+            Optional<List<SampledWrite>> writes,
+            Optional<List<String>> lacksWritesOf)
             implements BackupContent {
         public Snapshot {
             members = List.copyOf(members);
             objects = new TreeMap<>(objects);
+        }
+
+        public DataFingerprint fingerprint() {
+            return new DataFingerprint(
+                    clusterId,
+                    revision,
+                    revision,
+                    Optional.empty(),
+                    hashKv.map(hash -> new DataFingerprint.KvHash(revision, hash.compactRevision(), hash.hash())),
+                    writes);
         }
     }
 

@@ -100,8 +100,9 @@ public final class EtcdReportExtension implements ReportExtension {
         return switch (probe) {
             case Probe.HttpsHealthProbe https ->
                 new VerifiedValue("https://" + https.host() + ":" + https.port() + https.path(), "200");
-            case ControlPlaneProbe.MemberConsistencyProbe(var members) -> buildValueForConsistencyProbe(members);
-            case ControlPlaneProbe.BestEffortConsistencyProbe(var members) -> buildValueForConsistencyProbe(members);
+            case ControlPlaneProbe.MemberConsistencyProbe(var members) -> buildValueForConsistencyProbe(members, true);
+            case ControlPlaneProbe.BestEffortConsistencyProbe compared ->
+                buildValueForConsistencyProbe(compared.members(), compared.comparesHashes());
             case ControlPlaneProbe.KeyCountProbe keys ->
                 new VerifiedValue("Keys at revision " + keys.revision(), String.valueOf(keys.keys()));
             case ControlPlaneProbe.KeyExistenceProbe key ->
@@ -110,8 +111,9 @@ public final class EtcdReportExtension implements ReportExtension {
         };
     }
 
-    private static VerifiedValue buildValueForConsistencyProbe(List<EtcdConnectionConfig> members) {
+    private static VerifiedValue buildValueForConsistencyProbe(List<EtcdConnectionConfig> members, boolean hashes) {
         return new VerifiedValue(
-                "Cluster ID, leader and KV hash", "identical on " + CountFormatter.format(members.size(), "member"));
+                hashes ? "Cluster ID, leader and KV hash" : "Cluster ID and leader",
+                "identical on " + CountFormatter.format(members.size(), "member"));
     }
 }

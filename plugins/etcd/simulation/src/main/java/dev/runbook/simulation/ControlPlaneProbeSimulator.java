@@ -104,7 +104,7 @@ final class ControlPlaneProbeSimulator {
                                     || checkApiServer().isPresent(),
                             "no other API server is ready"));
                 case ControlPlaneProbe.MemberConsistencyProbe(var all) -> members.checkMemberConsistency(all);
-                case ControlPlaneProbe.BestEffortConsistencyProbe(var all) -> members.compareMembers(all);
+                case ControlPlaneProbe.BestEffortConsistencyProbe compared -> members.compareMembers(compared);
                 case ControlPlaneProbe.MetricThresholdProbe limits -> members.checkMetricThresholds(limits);
                 case ControlPlaneProbe.KeyExistenceProbe(var access, var key, var present) ->
                     toResult(members.checkKeyPresence(access, key, present));

@@ -10,6 +10,7 @@ import dev.runbook.cluster.facts.DirectoryFactCollector;
 import dev.runbook.cluster.facts.MemberDataFactCollector;
 import dev.runbook.cluster.facts.NewControlPlaneFactCollector;
 import dev.runbook.cluster.facts.ReplayFactCollector;
+import dev.runbook.cluster.facts.RunningClusterReader;
 import dev.runbook.cluster.facts.UnreachableMemberCheck;
 import dev.runbook.cluster.facts.VersionFactCollector;
 import dev.runbook.controlplane.facts.ClusterFacts;
@@ -113,6 +114,7 @@ public final class ClusterFactProvider implements FactProvider {
         var renewal = Optional.<ClusterFactRequest.CertificateRenewalRequest>empty();
         var replays = new LinkedHashSet<ClusterFactRequest.ReplayRequest>();
         boolean withKubelets = false;
+        boolean withStoppedMembers = false;
         for (var each : requests) {
             if (!(each.request() instanceof ClusterFactRequest own)) {
                 continue;
@@ -124,11 +126,15 @@ public final class ClusterFactProvider implements FactProvider {
                 case ClusterFactRequest.ProbeRequest(var probe) ->
                     probes.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(probe);
                 case ClusterFactRequest.ReplayRequest replay -> replays.add(replay);
+                case ClusterFactRequest.StoppedMembersRequest _ -> withStoppedMembers = true;
                 case ClusterFactRequest.KubeletVersionsRequest _ -> withKubelets = true;
                 case ClusterFactRequest.CertificateRenewalRequest request ->
                     renewal = Optional.of(renewal.orElse(request));
                 case ClusterFactRequest.NewHostConfigRequest request -> newHosts.put(each.host(), request);
             }
+        }
+        if (withStoppedMembers) {
+            facts = new RunningClusterReader(fleet, facts).addDataOutsideCluster();
         }
         for (var copy : dataCopies) {
             facts = MemberDataFactCollector.addMemberDataFacts(facts, fleet, copy);

@@ -25,8 +25,37 @@ public final class BackupFinder {
 
     private BackupFinder() {}
 
-    /** The backup that was found, with notes for the user, such as the reason why a newer backup was skipped. */
-    public record SearchResult(Backup backup, List<String> notes) {}
+    /**
+     * The backup that was found, with notes for the user, such as the reason why a newer backup was skipped.
+     *
+     * @param uncontinued the earlier backups whose writes it may lack, if it was found as the newest backup
+     */
+    public record SearchResult(Backup backup, List<String> notes, List<BackupName> uncontinued) {
+        SearchResult(Backup backup, List<String> notes) {
+            this(backup, notes, List.of());
+        }
+
+        /** Adds the backups in the store that the backup's manifest names. Without such a record, revisions decide. */
+        private SearchResult withUncontinued(Map<BackupCatalog.BackupListEntry, List<BackupStoreObject>> listed) {
+            var earlier = listed.entrySet().stream()
+                    .filter(entry -> entry.getValue().stream()
+                            .anyMatch(object -> object.role() == BackupStoreObject.ObjectType.MANIFEST
+                                    && object.part().equals(BackupStoreObject.SNAPSHOT)))
+                    .map(entry -> entry.getKey().name())
+                    .filter(name -> BackupName.OLDEST_FIRST.compare(name, backup.name()) < 0);
+            var names = BackupContinuity.readRecord(backup)
+                    .map(recorded -> earlier.filter(recorded::contains))
+                    .orElseGet(() -> earlier.filter(
+                                    name -> name.revision() > backup.name().revision())
+                            .limit(1))
+                    .toList();
+            var all = new ArrayList<>(notes);
+            names.forEach(name -> all.add("warning: the newest backup "
+                    + backup.name().baseName() + " may lack the writes in the earlier backup " + name.baseName()
+                    + ". To use that backup, select it by name"));
+            return new SearchResult(backup, all, names);
+        }
+    }
 
     /**
      * Finds the selected backup, or fails with a description of what the store contains instead.
@@ -94,7 +123,8 @@ public final class BackupFinder {
                 continue;
             }
             if (signers.isPresent() && isPublished(backup, now)) {
-                return selectWithoutUnsignedData(store, backup, verified, skipped);
+                return selectWithoutUnsignedData(store, backup, verified, skipped)
+                        .withUncontinued(listed);
             }
             if (backup.futureDated()) {
                 skipped.add(formatFutureDatedBackupNote(backup));
@@ -102,7 +132,7 @@ public final class BackupFinder {
             }
             var skipReason = findSkipReason(backup, verified);
             if (skipReason.isEmpty()) {
-                return new SearchResult(backup, skipped);
+                return new SearchResult(backup, skipped).withUncontinued(listed);
             }
             skipped.add("skipped the newer backup " + backup.name().baseName() + ": " + skipReason.get());
         }

@@ -42,7 +42,8 @@ public final class BackupPruner {
                 .map(backup -> new StoredBackup(backup.name(), backup.size(), determineRetentionStatus(backup)))
                 .toList();
         Map<BackupName, RetentionEvaluator.RetentionDecision> decisions = new HashMap<>();
-        RetentionEvaluator.decideRetention(policy, candidates, now)
+        RetentionEvaluator.decideRetention(
+                        policy, candidates, new BackupContinuity(cluster.backups()).listProtected(), now)
                 .forEach(decision -> decisions.put(decision.backup().name(), decision));
         return cluster.backups().stream()
                 .map(backup -> {

@@ -44,7 +44,18 @@ public final class RetentionEvaluator {
      */
     public static List<RetentionDecision> decideRetention(
             RetentionPolicy policy, List<StoredBackup> backups, Instant now) {
-        return new RetentionEvaluator(policy, backups, now).decideRetention();
+        return decideRetention(policy, backups, Set.of(), now);
+    }
+
+    /** Decides in the same way, but also keeps the given backups, which no later backup continues. */
+    public static List<RetentionDecision> decideRetention(
+            RetentionPolicy policy, List<StoredBackup> backups, Set<BackupName> uncontinued, Instant now) {
+        var evaluator = new RetentionEvaluator(policy, backups, now);
+        backups.stream()
+                .filter(backup -> uncontinued.contains(backup.name()))
+                .forEach(backup -> evaluator.protectFromDeletion(
+                        backup, "later backups may lack its writes, so only --delete removes it"));
+        return evaluator.decideRetention();
     }
 
     private List<RetentionDecision> decideRetention() {

@@ -7,8 +7,11 @@ import dev.runbook.api.model.SensitiveString;
 import dev.runbook.backup.BackupJsonCodec;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.BackupManifest.StoredObjectInfo;
+import dev.runbook.backup.BackupName;
 import dev.runbook.backup.StreamDigest;
 import dev.runbook.backup.bundle.HostFileTarArchive;
+import dev.runbook.backup.catalog.BackupCatalog;
+import dev.runbook.backup.catalog.BackupContinuity;
 import dev.runbook.backup.store.BackupStore;
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.BackupStoreFactory;
@@ -77,7 +80,9 @@ public final class DefaultBackupWriter implements BackupWriter {
     @Override
     public String write(BackupAction.BackUpSnapshot action, SnapshotStreamSource source)
             throws IOException, NodeUnreachableException, MemberUnreachableException {
-        return formatSummary(writeSnapshot(action.target(), source));
+        var manifest = writeSnapshot(action.target(), source);
+        return formatSummary(manifest)
+                + findWarning(manifest).map(warning -> "; " + warning).orElse("");
     }
 
     /** Writes an etcd snapshot to a backup store and returns its manifest. Can also be called outside a run. */
@@ -86,7 +91,9 @@ public final class DefaultBackupWriter implements BackupWriter {
         var revision = new StreamingRevisionScanner();
         try (var store = stores.open(target.store());
                 var metadata = new SnapshotMetadataCollector(
-                        source, () -> revision.findLatestRevision(Path.of(target.name())))) {
+                        source,
+                        readEarlierBackups(store, target),
+                        () -> revision.findLatestRevision(Path.of(target.name())))) {
             var stored = writeBackupPart(store, target, "", plain -> {
                 var streamed = source.stream(new RevisionScanningOutputStream(plain, revision));
                 metadata.start();
@@ -98,6 +105,34 @@ public final class DefaultBackupWriter implements BackupWriter {
         } catch (InvalidSnapshotException e) {
             throw new IOException("the member did not send a valid snapshot: " + e.getMessage(), e);
         }
+    }
+
+    private Optional<BackupContinuity> readEarlierBackups(BackupStore store, BackupTarget target) {
+        try {
+            return Optional.of(new BackupContinuity(
+                    BackupCatalog.read(store, Optional.empty(), clock.instant()).clusters().stream()
+                            .filter(cluster -> cluster.name().equals(BackupName.parseClusterName(target.store())))
+                            .flatMap(cluster -> cluster.backups().stream())
+                            .toList()));
+        } catch (IOException e) {
+            // Credentials that may not list the store must still be able to back up. The result has a warning.
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a warning unless a snapshot is known to continue the earlier backups. */
+    public static Optional<String> findWarning(BackupManifest manifest) {
+        if (!(manifest.content() instanceof BackupManifest.Snapshot snapshot)) {
+            return Optional.empty();
+        }
+        return snapshot.lacksWritesOf().isEmpty()
+                ? Optional.of(
+                        "warning: the earlier backups could not be read, so this backup was not compared with them")
+                : snapshot.lacksWritesOf()
+                        .filter(names -> !names.isEmpty())
+                        .map(names -> "warning: the cluster is at revision " + Math.max(1, snapshot.revision())
+                                + ", and may have lost" + " the writes in " + String.join(", ", names)
+                                + ", which pruning keeps. Run `runbook doctor --backups STORE`");
     }
 
     /**

@@ -2,12 +2,15 @@ package dev.runbook.backup.writer;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.backup.BackupManifest;
+import dev.runbook.backup.catalog.BackupContinuity;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.action.execution.BackupWriter;
 import dev.runbook.controlplane.client.EtcdMemberClient;
+import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.etcd.bbolt.BboltFile;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.copies.DataFingerprint;
 import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Optional;
@@ -23,12 +26,15 @@ import java.util.concurrent.FutureTask;
 final class SnapshotMetadataCollector implements AutoCloseable {
     private final FutureTask<BackupManifest.Snapshot> task;
 
-    SnapshotMetadataCollector(BackupWriter.SnapshotStreamSource source, BboltFile.ReadOperation<Long> revision)
+    SnapshotMetadataCollector(
+            BackupWriter.SnapshotStreamSource source,
+            Optional<BackupContinuity> earlier,
+            BboltFile.ReadOperation<Long> revision)
             throws NodeUnreachableException, MemberUnreachableException {
         try (var member = source.openMember()) {
             var status = member.readStatus();
             var members = member.listMembers();
-            this.task = new FutureTask<>(() -> collectMetadata(source, status, members, revision.read()));
+            this.task = new FutureTask<>(() -> collectMetadata(source, earlier, status, members, revision.read()));
         }
     }
 
@@ -58,6 +64,7 @@ final class SnapshotMetadataCollector implements AutoCloseable {
 
     private static BackupManifest.Snapshot collectMetadata(
             BackupWriter.SnapshotStreamSource source,
+            Optional<BackupContinuity> earlier,
             EtcdMemberClient.MemberStatusReport status,
             List<EtcdMemberClient.MemberListEntry> members,
             long revision) {
@@ -75,7 +82,12 @@ final class SnapshotMetadataCollector implements AutoCloseable {
                         .toList(),
                 revision,
                 hashKv,
-                tryQueryMember(source, member -> member.countObjects(revision)).orElseGet(TreeMap::new));
+                tryQueryMember(source, member -> member.countObjects(revision)).orElseGet(TreeMap::new),
+                Optional.of(tryQueryMember(source, member -> member.sampleWrites(revision, List.of()))
+                        .orElse(List.of())),
+                earlier.map(backups -> backups.compareWithMember(
+                        other -> tryQueryMember(source, member -> MemberComparison.readFingerprint(member, other))
+                                .orElseGet(() -> DataFingerprint.ofRevision(status.clusterId(), revision)))));
     }
 
     @FunctionalInterface

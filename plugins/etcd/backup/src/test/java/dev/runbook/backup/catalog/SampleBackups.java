@@ -95,7 +95,9 @@ final class SampleBackups {
                     List.of(),
                     revision,
                     Optional.of(new BackupManifest.HashKv(hash.hash() + hashOffset, hash.compactRevision())),
-                    new TreeMap<>(Map.of("pods", 3L)));
+                    new TreeMap<>(Map.of("pods", 3L)),
+                    Optional.empty(),
+                    Optional.empty());
         }
     }
 

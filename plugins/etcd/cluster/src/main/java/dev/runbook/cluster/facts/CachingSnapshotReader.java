@@ -10,7 +10,10 @@ import dev.runbook.controlplane.step.SnapshotFacts;
 import dev.runbook.controlplane.step.SnapshotReader;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException.UnreadableFileReason;
+import dev.runbook.etcd.bbolt.RemoteBboltFile;
 import dev.runbook.etcd.bbolt.SnapshotChecksumResult;
+import dev.runbook.etcd.copies.DatabaseSampler;
+import dev.runbook.etcd.copies.SampledWrite;
 import dev.runbook.etcd.encryption.EncryptedObjects;
 import dev.runbook.etcd.encryption.EncryptionConfiguration;
 import dev.runbook.etcd.identity.Member;
@@ -19,6 +22,10 @@ import dev.runbook.etcd.objects.SnapshotAgeEstimator;
 import dev.runbook.etcd.snapshot.KeyspaceView;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.etcd.snapshot.SnapshotSummary;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
@@ -112,6 +119,21 @@ public final class CachingSnapshotReader implements SnapshotReader {
                         "cannot compute the expected revision and KV hash, because the snapshot is invalid: "
                                 + bad.problem().summary());
         };
+    }
+
+    @Override
+    public Optional<List<SampledWrite>> sampleWrites(Path path) {
+        if (!(getOrLoadEntry(path) instanceof CacheEntry.LoadedSnapshot(var facts, var _))) {
+            return Optional.empty();
+        }
+        try (var file = FileChannel.open(backups.resolveUncompressedPath(path))) {
+            return DatabaseSampler.sampleWrites(
+                    RemoteBboltFile.open((offset, length) ->
+                            Channels.newInputStream(file.position(offset)).readNBytes(length)),
+                    facts.revision());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + path + " again", e);
+        }
     }
 
     @Override

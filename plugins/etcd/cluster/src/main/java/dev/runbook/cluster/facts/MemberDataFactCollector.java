@@ -11,8 +11,9 @@ import dev.runbook.controlplane.model.MemberDataFiles;
 import dev.runbook.controlplane.step.ClusterFactRequest;
 import dev.runbook.etcd.bbolt.CorruptPageException;
 import dev.runbook.etcd.bbolt.RemoteBboltFile;
+import dev.runbook.etcd.copies.DataFingerprint;
+import dev.runbook.etcd.copies.DatabaseSampler;
 import dev.runbook.etcd.wal.WalTailReader;
-import dev.runbook.etcd.wal.WalTailReader.WalEndPosition;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
 import dev.runbook.transport.NodeSet;
 import java.nio.ByteBuffer;
@@ -69,7 +70,18 @@ public final class MemberDataFactCollector {
         if (segments.isEmpty()) {
             throw new IncompleteDataException("the WAL directory " + walDirectory + " contains no WAL files");
         }
-        var log = findWalEnd(segments);
+        var tail = readWalTail(segments);
+        var log = tail.getLogEnd();
+        var revision = readRevision(database);
+        long known = revision.orElse(1L);
+        var content = DatabaseSampler.sampleWrites(database, known)
+                .map(writes -> new DataFingerprint(
+                        Long.toHexString(log.clusterId()),
+                        known,
+                        known + Math.max(0, tail.getLastWriteIndex() - applied),
+                        Optional.of(new DataFingerprint.LogPosition(log.term(), log.index())),
+                        Optional.empty(),
+                        Optional.of(writes)));
         var snapshots = listMatchingNames(directory + "/member/snap", SNAPSHOT);
         var size = new HostQuery.FileStatQuery(path);
         var logSize = new HostQuery.DirectorySizeQuery(walDirectory);
@@ -93,7 +105,9 @@ public final class MemberDataFactCollector {
                 host.getFileSize(size),
                 host.getByteCount(logSize),
                 log.damaged(),
-                readRevision(database));
+                revision,
+                content,
+                Optional.empty());
     }
 
     /** Reads the revision as etcd does at startup. A compaction may have removed the key with the last revision. */
@@ -126,21 +140,19 @@ public final class MemberDataFactCollector {
     }
 
     /** Finds the end of the WAL. If the newest segment has no entries yet, the previous segment is read too. */
-    private WalEndPosition findWalEnd(List<String> segments) throws NodeUnreachableException, IncompleteDataException {
-        var alone = new WalTailReader();
-        read(alone, segments.getLast());
-        var end = alone.getLogEnd();
-        if (end.index() == 0 && segments.size() > 1) {
-            var both = new WalTailReader();
-            read(both, segments.get(segments.size() - 2));
-            both.startNextSegment();
-            read(both, segments.getLast());
-            end = both.getLogEnd();
+    private WalTailReader readWalTail(List<String> segments) throws NodeUnreachableException, IncompleteDataException {
+        var tail = new WalTailReader();
+        read(tail, segments.getLast());
+        if (tail.getLogEnd().index() == 0 && segments.size() > 1) {
+            tail = new WalTailReader();
+            read(tail, segments.get(segments.size() - 2));
+            tail.startNextSegment();
+            read(tail, segments.getLast());
         }
-        if (end.index() == 0) {
+        if (tail.getLogEnd().index() == 0) {
             throw new IncompleteDataException("the write-ahead log in " + walDirectory + " contains no complete entry");
         }
-        return end;
+        return tail;
     }
 
     private void read(WalTailReader log, String segment) throws NodeUnreachableException {

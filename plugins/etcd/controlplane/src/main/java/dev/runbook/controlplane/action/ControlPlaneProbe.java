@@ -319,23 +319,25 @@ public sealed interface ControlPlaneProbe extends PluginProbe {
         }
     }
 
-    /** Returns a probe that checks that the members agree with each other. Large databases get a best-effort check. */
+    /** Returns a probe that checks that the members agree with each other. Large databases are not hashed. */
     static Probe createConsistencyProbe(List<EtcdConnectionConfig> members, long databaseBytes) {
         return databaseBytes > BestEffortConsistencyProbe.MAX_HASHED_BYTES
-                ? new BestEffortConsistencyProbe(members)
+                ? new BestEffortConsistencyProbe(members, Optional.empty())
                 : new MemberConsistencyProbe(members);
     }
 
     /**
      * Compares etcd members on a best-effort basis, after a backup or after each member has been verified. A member
      * that does not respond in time is reported but does not fail the probe. Any difference between members fails the
-     * probe. HashKV is skipped for databases above 100 MB, because a member accepts no writes while it computes the
-     * hash.
+     * probe.
+     *
+     * @param hashes true to compare the KV hashes too. A member applies no writes while it computes its hash.
      */
     @StoredName("probe.best-effort-consistency")
-    record BestEffortConsistencyProbe(List<EtcdConnectionConfig> members) implements SshTunnelProbe {
+    record BestEffortConsistencyProbe(List<EtcdConnectionConfig> members, Optional<Boolean> hashes)
+            implements SshTunnelProbe {
         /**
-         * The largest database size in bytes for which HashKV is compared. A member reads a database of this size in
+         * The largest database size in bytes that is hashed even if no data is copied. A member reads that much in
          * 0.1 s from memory and in 1 s from a slow disk.
          */
         public static final int MAX_HASHED_BYTES = 100_000_000;
@@ -347,8 +349,12 @@ public sealed interface ControlPlaneProbe extends PluginProbe {
         @Override
         public String describe() {
             return CountFormatter.format(members.size(), "member agrees", "members agree")
-                    + " on the cluster ID, leader and KV hash (hashes are compared only for databases of up to 100 MB;"
-                    + " unresponsive members are skipped)";
+                    + (comparesHashes() ? " on the cluster ID, leader and KV hash" : " on the cluster ID and leader")
+                    + " (unresponsive members are skipped)";
+        }
+
+        public boolean comparesHashes() {
+            return hashes.orElse(false);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.runbook.controlplane.client;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.etcd.client.KeyEntry;
+import dev.runbook.etcd.copies.SampledWrite;
 import dev.runbook.transport.Node;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,16 @@ public interface EtcdMemberClient extends AutoCloseable {
 
     /** Visits all keys under a prefix with their values, at the cluster's current revision. Requires quorum. */
     void visitValues(String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachableException;
+
+    /**
+     * Samples the writes up to a revision in this member's local data. Temporary and simulated members cannot do so.
+     *
+     * @param wanted the samples of another copy to look up, or an empty list to choose samples of every age
+     */
+    default List<SampledWrite> sampleWrites(long revision, List<SampledWrite> wanted)
+            throws MemberUnreachableException {
+        throw new MemberUnreachableException("the writes of this member cannot be sampled");
+    }
 
     /** Returns the number of keys in this member's local data at a revision. */
     long countKeys(long revision) throws MemberUnreachableException;

@@ -6,6 +6,7 @@ import dev.runbook.etcd.client.EtcdClientException;
 import dev.runbook.etcd.client.KeyEntry;
 import dev.runbook.etcd.client.ReadOnlyEtcdClient;
 import dev.runbook.etcd.client.ReadOnlyEtcdClient.ReadConsistency;
+import dev.runbook.etcd.copies.SampledWrite;
 import dev.runbook.etcd.objects.RegistryKey;
 import java.util.List;
 import java.util.Locale;
@@ -105,6 +106,11 @@ record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics) imple
             reader.visitValues(ByteString.copyFromUtf8(prefix), visitor);
             return true;
         });
+    }
+
+    @Override
+    public List<SampledWrite> sampleWrites(long revision, List<SampledWrite> wanted) throws MemberUnreachableException {
+        return executeRequest(() -> reader.sampleWrites(revision, wanted));
     }
 
     @Override

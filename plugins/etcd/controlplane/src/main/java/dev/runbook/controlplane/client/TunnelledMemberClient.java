@@ -3,6 +3,7 @@ package dev.runbook.controlplane.client;
 import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.etcd.client.KeyEntry;
+import dev.runbook.etcd.copies.SampledWrite;
 import dev.runbook.transport.shell.wire.PortForwardTunnel;
 import dev.runbook.transport.shell.wire.TunnelFailure;
 import java.util.List;
@@ -111,6 +112,11 @@ final class TunnelledMemberClient implements EtcdMemberClient {
             reader.visitValues(prefix, visitor);
             return true;
         });
+    }
+
+    @Override
+    public List<SampledWrite> sampleWrites(long revision, List<SampledWrite> wanted) throws MemberUnreachableException {
+        return executeRequest(() -> reader.sampleWrites(revision, wanted));
     }
 
     @Override

@@ -2,10 +2,11 @@ package dev.runbook.controlplane.facts;
 
 import dev.runbook.api.model.StoredName;
 import dev.runbook.controlplane.model.MemberDataFiles;
+import dev.runbook.etcd.copies.DataFingerprint;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A member's data as read from its files on disk. These files are read only if no member has a leader. */
+/** A member's data as read from its files on disk. These files are read only if the member has no leader. */
 public sealed interface MemberDataOnDisk {
     /** Returns the member's data directory, which is the parent of {@code member/}. */
     String folder();
@@ -23,6 +24,8 @@ public sealed interface MemberDataOnDisk {
      * @param logBytes the size of the write-ahead log
      * @param damaged whether the log has invalid data after its last complete record
      * @param revision the revision of the database without the entries that are only in the log, or empty if unknown
+     * @param content the evidence about the keys, or empty if they could not be sampled
+     * @param cluster the comparable evidence from the running cluster, if a member had a leader
      */
     @StoredName("disk.recoverable")
     record RecoverableData(
@@ -37,8 +40,40 @@ public sealed interface MemberDataOnDisk {
             long databaseBytes,
             long logBytes,
             boolean damaged,
-            Optional<Long> revision)
+            Optional<Long> revision,
+            Optional<DataFingerprint> content,
+            Optional<DataFingerprint> cluster)
             implements MemberDataOnDisk {
+        /** Returns the content, or else what the position of the log says. Each entry adds at most one revision. */
+        public DataFingerprint fingerprint() {
+            long known = revision.orElse(1L);
+            return content.orElseGet(() -> new DataFingerprint(
+                    clusterId,
+                    known,
+                    known + Math.max(0, index - applied),
+                    Optional.of(new DataFingerprint.LogPosition(term, index)),
+                    Optional.empty(),
+                    Optional.empty()));
+        }
+
+        public RecoverableData withCluster(Optional<DataFingerprint> observed) {
+            return new RecoverableData(
+                    files,
+                    memberId,
+                    clusterId,
+                    term,
+                    index,
+                    committed,
+                    applied,
+                    snapshot,
+                    databaseBytes,
+                    logBytes,
+                    damaged,
+                    revision,
+                    content,
+                    observed);
+        }
+
         @Override
         public String folder() {
             return files.dataDirectory();

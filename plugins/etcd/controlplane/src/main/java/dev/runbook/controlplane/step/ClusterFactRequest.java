@@ -23,6 +23,9 @@ public sealed interface ClusterFactRequest extends FactRequest.PluginRequest {
     /** Requests the result of a read-only probe on the step's host. The result is stored in {@code VersionFacts}. */
     record ProbeRequest(Probe probe) implements ClusterFactRequest {}
 
+    /** Requests the data of each member without a leader, and its comparison with the running cluster. */
+    record StoppedMembersRequest() implements ClusterFactRequest {}
+
     /** Requests the version of every kubelet in the cluster. */
     record KubeletVersionsRequest() implements ClusterFactRequest {}
 

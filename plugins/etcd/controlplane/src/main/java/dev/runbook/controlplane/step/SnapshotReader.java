@@ -3,6 +3,7 @@ package dev.runbook.controlplane.step;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.etcd.copies.SampledWrite;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -25,6 +26,11 @@ public interface SnapshotReader {
      * downloaded, which saves time on slow networks.
      */
     List<Path> remoteOnlyBackups();
+
+    /** Samples the writes in a valid snapshot. Returns empty if the snapshot was not downloaded. */
+    default Optional<List<SampledWrite>> sampleWrites(Path path) {
+        return Optional.empty();
+    }
 
     /** Returns the size in bytes of the largest valid snapshot read so far, or 0 if there is none. */
     long largestSnapshotSize();

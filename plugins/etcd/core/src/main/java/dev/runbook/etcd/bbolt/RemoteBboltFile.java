@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.BiPredicate;
 
 /**
  * Reads small values from a bbolt database on another host by fetching only the required pages. If etcd writes to the
@@ -31,6 +33,7 @@ public final class RemoteBboltFile<E extends Exception> {
     private final RangeReader<E> range;
     private final byte[] head;
     private final MetaPage meta;
+    private final Map<Long, BboltPage> pages = new HashMap<>();
 
     private RemoteBboltFile(RangeReader<E> range, byte[] head, MetaPage meta) {
         this.range = range;
@@ -81,26 +84,43 @@ public final class RemoteBboltFile<E extends Exception> {
     /** Returns all entries of a small bucket, in key order. */
     public SequencedMap<String, byte[]> readBucketEntries(String bucket) throws E {
         var entries = new LinkedHashMap<String, byte[]>();
-        var top = findBucket(bucket);
-        if (top.isPresent()) {
-            collectBucketEntries(top.get(), entries, 0);
-        }
+        visitEntries(bucket, new byte[0], (key, value) -> {
+            entries.put(MappedMemoryReader.decodeUtf8(key), MappedMemoryReader.copyToByteArray(value));
+            return true;
+        });
         return entries;
     }
 
-    private void collectBucketEntries(BboltPage page, Map<String, byte[]> entries, int depth) throws E {
+    /**
+     * Passes the entries of a bucket from a key onward to a visitor, in key order, until the visitor returns false.
+     *
+     * @return false if the bucket does not exist
+     */
+    public boolean visitEntries(String bucket, byte[] from, BiPredicate<MemorySegment, MemorySegment> visitor)
+            throws E {
+        var top = findBucket(bucket);
+        if (top.isPresent()) {
+            visitEntries(top.get(), MemorySegment.ofArray(from), visitor, 0);
+        }
+        return top.isPresent();
+    }
+
+    private boolean visitEntries(
+            BboltPage page, MemorySegment from, BiPredicate<MemorySegment, MemorySegment> visitor, int depth) throws E {
         if (depth == MAX_DEPTH) {
             throw newTreeTooDeepException(page);
         }
         for (int index = 0; index < page.count(); index++) {
-            if (page.branch()) {
-                collectBucketEntries(fetchPage(page.getChildPageNumber(index)), entries, depth + 1);
-            } else {
-                entries.put(
-                        MappedMemoryReader.decodeUtf8(page.key(index)),
-                        MappedMemoryReader.copyToByteArray(page.value(index)));
+            boolean continues = page.branch()
+                    ? (index + 1 < page.count() && MappedMemoryReader.compare(page.key(index + 1), from) <= 0)
+                            || visitEntries(fetchPage(page.getChildPageNumber(index)), from, visitor, depth + 1)
+                    : MappedMemoryReader.compare(page.key(index), from) < 0
+                            || visitor.test(page.key(index), page.value(index));
+            if (!continues) {
+                return false;
             }
         }
+        return true;
     }
 
     private Optional<BboltPage> findBucket(String name) throws E {
@@ -139,6 +159,10 @@ public final class RemoteBboltFile<E extends Exception> {
     }
 
     private BboltPage fetchPage(long number) throws E {
+        var known = pages.get(number);
+        if (known != null) {
+            return known;
+        }
         long offset = number * meta.pageSize();
         var bytes = MemorySegment.ofArray(range.fetch(offset, meta.pageSize()));
         if (bytes.byteSize() < meta.pageSize() || MappedMemoryReader.readLittleEndian64(bytes, 0) != number) {
@@ -152,6 +176,8 @@ public final class RemoteBboltFile<E extends Exception> {
         var allBytes = overflowPages == 0
                 ? bytes
                 : MemorySegment.ofArray(range.fetch(offset, Math.toIntExact((overflowPages + 1) * meta.pageSize())));
-        return BboltPage.read(allBytes, number, offset);
+        var page = BboltPage.read(allBytes, number, offset);
+        pages.put(number, page);
+        return page;
     }
 }

@@ -2,6 +2,7 @@ package dev.runbook.etcd.client;
 
 import com.google.protobuf.ByteString;
 import dev.runbook.etcd.client.EtcdClientException.FailureReason;
+import dev.runbook.etcd.copies.SampledWrite;
 import dev.runbook.etcd.identity.Alarm;
 import dev.runbook.etcd.identity.ClusterId;
 import dev.runbook.etcd.identity.Member;
@@ -229,6 +230,23 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
             throws EtcdClientException {
         return new PagedKeyLister(this::readRange, revision, prefix, consistency == ReadConsistency.LOCAL)
                 .visitKeys(visitor);
+    }
+
+    /**
+     * Samples the writes up to a revision that the member has reached.
+     *
+     * @param wanted the samples of another copy to look up, or an empty list to choose samples of every age
+     */
+    public List<SampledWrite> sampleWrites(long revision, List<SampledWrite> wanted) throws EtcdClientException {
+        var sampler = new MemberSampler(this::readRange, revision, wanted);
+        try {
+            return sampler.sampleAt(revision);
+        } catch (EtcdClientException failure) {
+            if (!(failure.reason() instanceof EtcdClientException.CompactedRevisionReason)) {
+                throw failure;
+            }
+            return sampler.sampleAt(0);
+        }
     }
 
     /** Passes all keys with the given prefix and their values to a visitor. The read is linearizable. */

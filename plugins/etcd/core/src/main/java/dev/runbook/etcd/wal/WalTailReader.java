@@ -1,5 +1,6 @@
 package dev.runbook.etcd.wal;
 
+import dev.runbook.etcd.bbolt.CorruptPageException;
 import dev.runbook.etcd.store.ProtobufView;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
@@ -14,6 +15,7 @@ public final class WalTailReader {
     private long clusterId;
     private long term;
     private long index;
+    private long lastWrite;
     private long votedTerm;
     private long votedFor;
     private long commit;
@@ -56,6 +58,23 @@ public final class WalTailReader {
         return new WalEndPosition(memberId, clusterId, term, index, votedTerm, votedFor, commit, offset, crc, damaged);
     }
 
+    /** Returns an index after which no entry changes a key. Entries before the segments that were read may do so. */
+    public long getLastWriteIndex() {
+        return Math.min(lastWrite, index);
+    }
+
+    private static boolean mayChangeKeys(ProtobufView entry) {
+        try {
+            return entry.getLong(1) == 0
+                    && WalRequest.parse(entry.getBytes(4)).listOperations().stream()
+                            .anyMatch(request -> request instanceof WalRequest.Put
+                                    || request instanceof WalRequest.Delete
+                                    || request instanceof WalRequest.RevokeLease);
+        } catch (CorruptPageException malformed) {
+            return true;
+        }
+    }
+
     private void applyRecord(int type, ProtobufView data) {
         switch (type) {
             case WalFrame.METADATA -> {
@@ -64,6 +83,11 @@ public final class WalTailReader {
             }
             case WalFrame.ENTRY -> {
                 // A later Raft entry with a lower index overwrites the log from that index onward.
+                if (mayChangeKeys(data)) {
+                    lastWrite = data.getLong(3);
+                } else if (index == 0) {
+                    lastWrite = data.getLong(3) - 1;
+                }
                 term = data.getLong(2);
                 index = data.getLong(3);
             }
@@ -77,6 +101,7 @@ public final class WalTailReader {
                 if (data.getLong(1) > index) {
                     index = data.getLong(1);
                     term = data.getLong(2);
+                    lastWrite = index;
                 }
             }
             default -> {}

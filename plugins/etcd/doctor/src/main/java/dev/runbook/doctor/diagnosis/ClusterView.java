@@ -18,7 +18,6 @@ import dev.runbook.doctor.evidence.HostEvidence;
 import dev.runbook.doctor.evidence.MemberStorage;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.MemberDiagnostics;
-import dev.runbook.steps.shared.RecoverySource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -286,10 +285,9 @@ final class ClusterView {
         return findSeparatedPeer().filter(host -> dataStateOf(host) == MemberDataState.FOREIGN);
     }
 
-    boolean isMajorityWithEqualHashes(List<HostFacts> hosts) {
-        var hashes =
-                hosts.stream().flatMap(host -> storageOf(host).hash().stream()).toList();
-        return hashes.size() >= quorumSize() && hashes.stream().distinct().count() == 1;
+    /** Returns the hosts of the majority whose members have the same data, or an empty list if there is none. */
+    List<String> listAgreeingMajority() {
+        return evidence.members().findMajority(countVoters());
     }
 
     /** Returns the status of the member with the highest revision, preferring members that have a leader. */
@@ -434,12 +432,13 @@ final class ClusterView {
      */
     private boolean isDataElsewhereOutdated() {
         long reach = etcdHosts().stream()
-                .flatMap(host -> streamDataElsewhere(host)
-                        .map(copy -> new RecoverySource.Directory(host.host(), copy.data(), false, Optional.empty())))
-                .mapToLong(RecoverySource::highestRevision)
+                .flatMap(this::streamDataElsewhere)
+                .mapToLong(copy -> copy.data().fingerprint().highestRevision())
                 .max()
                 .orElse(0);
-        return evidence.backup().filter(backup -> backup.revision() > reach).isPresent()
+        return evidence.backup()
+                        .filter(backup -> backup.data().revision() > reach)
+                        .isPresent()
                 || status().filter(status -> status.revision() > reach).isPresent()
                 || etcdHosts().stream()
                         .flatMap(host -> findRecoverableData(host).stream())

@@ -1,11 +1,13 @@
 package dev.runbook.doctor.diagnosis;
 
 import dev.runbook.api.model.ByteSizeFormatter;
+import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.facts.MemberStatusResult.DatabaseSize;
 import dev.runbook.controlplane.model.EtcdAlarms;
 import dev.runbook.etcd.config.startup.BackendQuota;
+import dev.runbook.steps.shared.DataConflict;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,8 +34,16 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var corruptions = cluster.alarms().stream()
                 .filter(alarm -> !EtcdAlarms.isNoSpace(alarm))
                 .toList();
-        if (!corruptions.isEmpty()) {
-            causes.add(describeCorruption(corruptions));
+        var members = cluster.evidence().members();
+        if (!corruptions.isEmpty() || (members.hasDiverged() && cluster.hasQuorum())) {
+            causes.add(describeCorruption(corruptions, members));
+        } else if (!members.failures().isEmpty()) {
+            causes.add(Cause.inCluster(
+                            CauseKind.MEMBER_DATA_DIFFERS,
+                            "the members' data could not be compared",
+                            members.failures(),
+                            NextStep.createManualStep("Run doctor again when the load is lower."))
+                    .asWarning());
         }
         findFullestMember().flatMap(this::checkSize).ifPresent(causes::add);
         return causes;
@@ -47,10 +57,7 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
                             < NEARLY_FULL_RATIO * (double) backendQuotaOf(host));
         }
         return namesNoMember(alarm)
-                && cluster.healthyHosts().size() == cluster.members().size()
-                && cluster.healthyHosts().stream()
-                        .allMatch(host -> cluster.storageOf(host).hash().isPresent())
-                && cluster.isMajorityWithEqualHashes(cluster.healthyHosts());
+                && cluster.listAgreeingMajority().size() == cluster.members().size();
     }
 
     private boolean namesNoMember(String alarm) {
@@ -183,44 +190,47 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 "the members restart one at a time; old revisions are discarded, but no key is lost");
     }
 
-    private Cause describeCorruption(List<String> alarms) {
-        var evidence = List.of("The " + EtcdAlarms.describe(alarms) + ".");
-        var compareHashes =
-                commands.formatEtcdctl(cluster.healthyHosts().getFirst(), "endpoint", "hashkv", "--cluster");
-        var named = cluster.etcdHosts().stream()
-                .filter(host -> cluster.findEntry(host)
-                        .filter(entry -> entry.id().equals(EtcdAlarms.parseMemberId(alarms.getFirst())))
-                        .isPresent())
+    /** Blames a member by its hash, because a corrupt leader can name a healthy member in the alarm. */
+    private Cause describeCorruption(List<String> alarms, MemberComparison members) {
+        var kind = alarms.isEmpty() ? CauseKind.MEMBER_DATA_DIFFERS : CauseKind.CORRUPT_ALARM;
+        var evidence = new ArrayList<>(members.describe());
+        if (!alarms.isEmpty()) {
+            evidence.add("The " + EtcdAlarms.describe(alarms) + ".");
+        }
+        var majority = cluster.listAgreeingMajority();
+        var blamed = cluster.etcdHosts().stream()
+                .filter(host -> !majority.isEmpty() && !majority.contains(host.host()))
+                .filter(host -> members.members().containsKey(host.host())
+                        || cluster.findEntry(host)
+                                .filter(entry -> alarms.contains("CORRUPT " + entry.id()))
+                                .isPresent())
                 .findFirst();
-        var other = cluster.healthyHosts().stream()
-                .filter(host -> !named.equals(Optional.of(host)))
-                .findFirst();
-        if (alarms.size() > 1 || named.isEmpty() || other.isEmpty() || cluster.countVoters() < 3) {
+        if (blamed.isEmpty()) {
             return Cause.inCluster(
-                    CauseKind.CORRUPT_ALARM,
+                    kind,
                     "the members have different data, and it is unknown which member is right",
                     evidence,
                     NextStep.createInspectionStep(
-                            "Compare the hashes of the members. Replace the member that differs from the majority,"
-                                    + " then disarm the alarm.",
-                            compareHashes));
+                            "Compare the members. Replace each member whose data is wrong, then disarm any alarm.",
+                            commands.formatEtcdctl(
+                                    cluster.healthyHosts().getFirst(), "endpoint", "hashkv", "--cluster")));
         }
-        var member = "member=" + named.get().host();
+        var member = "member=" + blamed.get().host();
+        var sequence = new ArrayList<>(List.of(
+                commands.formatApply("remove-member", member),
+                commands.formatApply("rejoin", member, "allow=" + DataConflict.CODE)));
+        if (!alarms.isEmpty()) {
+            sequence.add(1, commands.formatEtcdctl(cluster.facts().of(majority.getFirst()), "alarm", "disarm"));
+        }
         return Cause.onHost(
-                CauseKind.CORRUPT_ALARM,
-                named.get(),
+                kind,
+                blamed.get(),
                 "the member's data differs from the data of the other members",
                 evidence,
                 new NextStep(
-                                "Compare the hashes first, because a corrupt leader can blame a healthy member. If"
-                                        + " only this member differs, remove it, clear the alarm, and rejoin it.",
-                                List.of(
-                                        compareHashes,
-                                        commands.formatApply("remove-member", member),
-                                        commands.formatEtcdctl(other.get(), "alarm", "disarm"),
-                                        commands.formatApply("rejoin", member)),
-                                "writes are rejected until the alarm is cleared; keys that only this member has are"
-                                        + " lost, but its old files are kept")
-                        .withDataLoss(List.of(new PremiseBuilder(cluster).buildOthersAreRight(named.get()))));
+                                "Remove the member and rejoin it, which copies the data from the others.",
+                                sequence,
+                                "keys that only this member has are lost, but its old files are kept")
+                        .withDataLoss(List.of(new PremiseBuilder(cluster).buildOthersAreRight(blamed.get()))));
     }
 }

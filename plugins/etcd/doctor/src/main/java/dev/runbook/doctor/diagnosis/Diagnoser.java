@@ -144,10 +144,13 @@ public final class Diagnoser {
         // changes.
         serviceCauses.stream().filter(cause -> !runs.mayHaveCaused(cause)).forEach(found::add);
         if (found.stream()
+                .filter(Cause::isError)
                 .map(Cause::kind)
-                .anyMatch(
-                        List.of(CauseKind.QUORUM_LOST, CauseKind.ALL_DATA_LOST, CauseKind.DATA_FILES_DELETED)
-                                ::contains)) {
+                .anyMatch(List.of(
+                        CauseKind.CLUSTER_LACKS_WRITES,
+                        CauseKind.QUORUM_LOST,
+                        CauseKind.ALL_DATA_LOST,
+                        CauseKind.DATA_FILES_DELETED)::contains)) {
             found.removeIf(cause -> REPLACED_BY_RESTORE.contains(cause.kind()));
         }
         if (found.stream().noneMatch(Cause::isError)) {

@@ -11,11 +11,10 @@ import static dev.runbook.doctor.diagnosis.Premise.ObservationSource.SSH;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult.ClusterMember;
-import dev.runbook.controlplane.model.EtcdAlarms;
 import dev.runbook.doctor.diagnosis.ClusterView.MemberDataState;
 import dev.runbook.doctor.evidence.ComponentState;
-import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.RecoverySource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,34 +84,25 @@ record PremiseBuilder(ClusterView cluster) {
                         "the remaining members have no leader");
     }
 
-    Premise buildBehindBackup(LatestBackup backup) {
-        return Premise.of("the cluster lacks writes that the backup has")
+    Premise buildLackingWrites(RecoverySource source) {
+        return Premise.of("the members may lack writes that "
+                        + (source instanceof RecoverySource.Directory copy ? copy.name() : "the backup") + " has")
+                .supportIf(true, source instanceof RecoverySource.Directory ? FILES : BACKUP, "it records those writes")
+                // A member that does not answer may be the one that is up to date.
                 .supportIf(
-                        // A member that does not answer may be the one that is up to date.
                         cluster.healthyHosts().stream().anyMatch(HostFacts::isLeader),
                         MEMBER,
-                        "the leader reports a lower revision")
-                .supportIf(
-                        backup.taken().isBefore(cluster.evidence().time()),
-                        BACKUP,
-                        "an earlier backup of these members has a higher revision");
+                        "the leader does not show them")
+                .supportIf(!cluster.hasQuorum(), PEERS, "the files of other members do not show them");
     }
 
-    /** States that the members other than the one named in a CORRUPT alarm have the right data. */
+    /** States that the members other than the given one have the right data. */
     Premise buildOthersAreRight(HostFacts blamed) {
         return Premise.of("the members other than " + blamed.host() + " have the right data")
                 .supportIf(
-                        cluster.alarms().stream()
-                                        .filter(alarm -> !EtcdAlarms.isNoSpace(alarm))
-                                        .count()
-                                == 1,
+                        !cluster.listAgreeingMajority().contains(blamed.host()),
                         MEMBER,
-                        "the alarm names no other member")
-                .supportIf(
-                        cluster.isMajorityWithEqualHashes(cluster.healthyHosts().stream()
-                                .filter(host -> !host.equals(blamed))
-                                .toList()),
-                        PEERS,
-                        "they form a majority with equal hashes");
+                        "the member does not report their hash")
+                .supportIf(!cluster.listAgreeingMajority().isEmpty(), PEERS, "they form a majority with equal hashes");
     }
 }

@@ -3,12 +3,14 @@ package dev.runbook.doctor.diagnosis;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.Severity;
 import dev.runbook.controlplane.facts.HostFacts;
-import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.doctor.diagnosis.ClusterView.MemberDataState;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.doctor.evidence.LatestBackup;
+import dev.runbook.etcd.copies.DataFingerprint;
+import dev.runbook.etcd.copies.DataFingerprint.LogPosition;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.DataConflict;
 import dev.runbook.steps.shared.LiveEtcdCluster;
 import dev.runbook.steps.shared.MemberDiagnostics;
 import dev.runbook.steps.shared.RecoverySource;
@@ -28,13 +30,11 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     private static final String SHORT_DOWNTIME = "the API is unavailable during the restore";
 
     /** Orders logs as a Raft election does. A longer log from an earlier term may lack acknowledged writes. */
-    private static final Comparator<HostFacts> BY_LOG = Comparator.<HostFacts>comparingLong(
-                    host -> ClusterView.findRecoverableData(host)
-                            .map(MemberDataOnDisk.RecoverableData::term)
-                            .orElse(0L))
-            .thenComparingLong(host -> ClusterView.findRecoverableData(host)
-                    .map(MemberDataOnDisk.RecoverableData::index)
-                    .orElse(0L));
+    private static final Comparator<HostFacts> BY_LOG = Comparator.comparing(
+            host -> ClusterView.findRecoverableData(host)
+                    .flatMap(data -> data.fingerprint().log())
+                    .orElse(new LogPosition(0, 0)),
+            LogPosition.ORDER);
 
     /**
      * A shell command that pauses etcd and writes its open database file to standard output. The pause keeps the copy
@@ -51,7 +51,9 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         if (cluster.findHostThatRemovedPeers().isPresent()) {
             return Optional.empty();
         }
-        return checkDeletedFiles().or(() -> cluster.hasQuorum() ? checkRevisionAgainstBackup() : checkLostQuorum());
+        return checkDeletedFiles()
+                .or(this::checkLackingWrites)
+                .or(() -> cluster.hasQuorum() ? Optional.empty() : checkLostQuorum());
     }
 
     private List<String> listEtcdHostsThatMayBeDown() {
@@ -176,7 +178,8 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         copy.host() + ": the copy in " + copy.data().folder() + " is at " + copy.describeRevision()));
         cluster.evidence()
                 .backup()
-                .ifPresent(backup -> lines.add("The latest backup is at revision " + backup.revision() + "."));
+                .ifPresent(backup -> lines.add(
+                        "The latest backup is at revision " + backup.data().revision() + "."));
         return lines;
     }
 
@@ -239,8 +242,8 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         selectNewest(copies, known)
                 .filter(copy -> survivor.map(copy::isNewerThan).orElse(true))
                 .ifPresent(copy -> options.put(copy, buildRestoreFromCopyStep(copy, directories)));
-        backup.filter(found ->
-                        survivor.map(own -> found.revision() > own.revision()).orElse(true))
+        backup.filter(found -> survivor.map(own -> found.data().revision() > own.revision())
+                        .orElse(true))
                 .ifPresent(found -> options.put(found.toSource(), buildRestoreFromBackupStep(found, survivor)));
 
         var steps = new ArrayList<NextStep>();
@@ -291,8 +294,8 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         return ClusterView.findRecoverableData(host)
                 .<RecoverySource>map(data -> new RecoverySource.Directory(host.host(), data, true, Optional.empty()))
                 .or(() -> host.memberStatus()
-                        .map(status ->
-                                new RecoverySource.Snapshot(status.revision(), status.clusterId(), Optional.empty())));
+                        .map(status -> new RecoverySource.Snapshot(
+                                DataFingerprint.ofRevision(status.clusterId(), status.revision()), Optional.empty())));
     }
 
     /** Returns the newest source. Data that a restore has replaced is selected only if there is no other data. */
@@ -311,8 +314,8 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     private NextStep buildRestoreFromBackupStep(LatestBackup backup, Optional<RecoverySource> survivor) {
         var description = survivor.map(own -> backup.toSource().isNewerThan(own)
                         ? "Restore the latest backup, which has a higher revision than the surviving data."
-                        : "Restore the latest backup if the salvaged snapshot has a revision below " + backup.revision()
-                                + ".")
+                        : "Restore the latest backup if the salvaged snapshot has a revision below "
+                                + backup.data().revision() + ".")
                 .orElse("Restore the latest backup.");
         return buildRestoreStep(description, backup, RESTORE_DOWNTIME);
     }
@@ -397,45 +400,79 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         "rescued-" + cluster.evidence().time().getEpochSecond() + ".db"));
     }
 
-    /** Reports a working cluster that is behind its own backup, as after a start with empty data directories. */
-    private Optional<Cause> checkRevisionAgainstBackup() {
-        long revision = cluster.status().orElseThrow().revision();
-        return cluster.evidence()
+    /** Reports members that may lack the writes of a stopped member or of the backup, as after a start without data. */
+    private Optional<Cause> checkLackingWrites() {
+        var conflict = DataConflict.find(cluster.facts(), cluster.hasQuorum());
+        var backup = cluster.evidence()
                 .backup()
-                .filter(backup -> backup.revision() > revision)
                 .filter(this::isOfThisCluster)
+                .filter(found -> cluster.hasQuorum() ? found.isMissingFromCluster() : conflict.isPresent())
                 // The missing data may be on an unmounted disk or in another directory, which is reported instead.
                 .filter(_ -> cluster.etcdHosts().stream()
                         .allMatch(host -> ClusterView.findMissingMount(host).isEmpty()
-                                && cluster.dataStateOf(host) != MemberDataState.DISPLACED))
-                .map(backup -> new Cause(
-                        CauseKind.ALL_DATA_LOST,
-                        Severity.ERROR,
+                                && cluster.dataStateOf(host) != MemberDataState.DISPLACED));
+        var steps = new ArrayList<NextStep>();
+        var evidence = new ArrayList<String>();
+        conflict.ifPresent(found -> {
+            evidence.add(found.describe() + ". Do not start that member, because the others would overwrite its data.");
+            steps.addAll(justify(
+                    buildConflictSteps(found),
+                    List.of(new PremiseBuilder(cluster).buildLackingWrites(found.directory()))));
+        });
+        boolean isCertain = conflict.isPresent()
+                || backup.filter(LatestBackup::isCertainlyMissing).isPresent();
+        backup.ifPresent(found -> {
+            evidence.add("The backup " + found.location() + " is at revision "
+                    + found.data().revision()
+                    + cluster.status()
+                            .map(status -> ", and the cluster is at revision " + status.revision())
+                            .orElse("") + ".");
+            boolean isFirst = conflict.map(other -> found.toSource().isNewerThan(other.directory()))
+                    .orElse(true);
+            steps.add(
+                    isFirst ? 0 : steps.size(),
+                    buildRestoreStep(
+                                    "To go back to the backup, restore it. The plan shows what changes.",
+                                    found,
+                                    SHORT_DOWNTIME)
+                            .withDataLoss(List.of(new PremiseBuilder(cluster).buildLackingWrites(found.toSource()))));
+            steps.add(
+                    isCertain ? steps.size() : 0,
+                    NextStep.createManualStep(
+                            "If the cluster has the right data, take a new backup, and then name the old backup in `runbook backups prune --delete`."));
+        });
+        var summary = "the cluster may lack writes that "
+                + conflict.map(found -> found.directory().host()).orElse("a backup") + " has";
+        return Optional.of(new Cause(
+                        CauseKind.CLUSTER_LACKS_WRITES,
+                        isCertain ? Severity.ERROR : Severity.WARNING,
                         List.of(),
-                        "etcd is running, but has less data than the latest backup",
-                        List.of("The cluster is at revision " + revision + ", and the backup is at revision "
-                                + backup.revision() + "."),
-                        buildStepsForOutdatedCluster(backup)));
+                        summary,
+                        evidence,
+                        prependCheckOfAbsentMembers(steps)))
+                .filter(_ -> !steps.isEmpty());
     }
 
-    private List<NextStep> buildStepsForOutdatedCluster(LatestBackup backup) {
-        var steps = new ArrayList<NextStep>();
-        cluster.etcdHosts().stream()
-                .filter(host -> host.memberStatus().isEmpty()
-                        && ClusterView.findRecoverableData(host).isPresent())
-                .max(BY_LOG)
-                .ifPresent(host -> steps.add(new NextStep(
-                        "The member on " + host.host() + " is down, and may have newer data than the backup. If the"
-                                + " running members have lost their data, restore the cluster from that member.",
-                        List.of(commands.formatApply("restore-lost-quorum", formatDataDirectoryInput(host))),
-                        SHORT_DOWNTIME + "; writes that never reached " + host.host() + " are lost")));
-        steps.add(buildRestoreStep(
-                "Unless you have restored an older backup on purpose, restore the latest backup. The plan shows what"
-                        + " changes.",
-                backup,
-                SHORT_DOWNTIME));
-        return prependCheckOfAbsentMembers(
-                justify(steps, List.of(new PremiseBuilder(cluster).buildBehindBackup(backup))));
+    private List<NextStep> buildConflictSteps(DataConflict conflict) {
+        var copy = conflict.directory();
+        var steps = new ArrayList<>(List.of(new NextStep(
+                "To keep the data of " + copy.host() + ", restore that data on every host.",
+                List.of(commands.formatApply(
+                        "restore-lost-quorum", copy.listInputs().toArray(String[]::new))),
+                SHORT_DOWNTIME + "; writes that never reached " + copy.host()
+                        + " are lost, but the old files are kept")));
+        if (cluster.hasQuorum() && copy.ownData()) {
+            steps.add(
+                    conflict.favorsOthers() ? 0 : 1,
+                    new NextStep(
+                                    "To keep the data of the running members, rejoin " + copy.host()
+                                            + ". The salvage runbook can still read its old files.",
+                                    List.of(commands.formatApply(
+                                            "rejoin", "member=" + copy.host(), "allow=" + DataConflict.CODE)),
+                                    "writes that only " + copy.host() + " has are lost, but its old files are kept")
+                            .withDataLoss(List.of(new PremiseBuilder(cluster).buildLackingWrites(copy))));
+        }
+        return steps;
     }
 
     /**

@@ -29,7 +29,7 @@ record WalChecks(ClusterView cluster) {
 
     /** Returns whether a log of the backup's cluster survives. Only a plan reads enough to rule out a gap. */
     boolean hasLogOf(LatestBackup backup) {
-        return streamLogs().anyMatch(log -> log.isOfCluster(backup.clusterId()));
+        return streamLogs().anyMatch(log -> log.isOfCluster(backup.data().clusterId()));
     }
 
     List<String> listNotes() {
@@ -62,7 +62,7 @@ record WalChecks(ClusterView cluster) {
                 .backup()
                 .filter(_ -> cluster.hasQuorum())
                 .flatMap(backup -> findLongestLog()
-                        .filter(log -> log.isOfCluster(backup.clusterId()) && !log.reachesBackTo(backup.taken()))
+                        .filter(log -> log.isOfCluster(backup.data().clusterId()) && !log.reachesBackTo(backup.taken()))
                         .map(log -> Cause.inCluster(
                                         CauseKind.BACKUP_OLDER_THAN_WAL,
                                         "the latest backup is older than the write-ahead log, so a restore would lose"

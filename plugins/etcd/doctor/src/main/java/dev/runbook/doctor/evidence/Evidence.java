@@ -2,6 +2,7 @@ package dev.runbook.doctor.evidence;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.cluster.health.MemberHealth;
+import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.facts.CertificateFile;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -27,6 +28,7 @@ import java.util.SequencedMap;
  * @param measurements the latencies of the members, or an empty list if they were not measured
  * @param backup the newest backup in the store that the user named
  * @param services the observations of whether the control plane does its job
+ * @param members the comparison of the data of the members that have a leader
  */
 public record Evidence(
         Instant time,
@@ -38,7 +40,8 @@ public record Evidence(
         Optional<LiveDataEstimate> liveData,
         List<MemberHealth> measurements,
         Optional<LatestBackup> backup,
-        ServiceEvidence services) {
+        ServiceEvidence services,
+        MemberComparison members) {
     public Evidence {
         addresses = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(addresses));
         hosts = Map.copyOf(hosts);
@@ -53,17 +56,47 @@ public record Evidence(
 
     public Evidence withMeasurements(List<MemberHealth> measured) {
         return new Evidence(
-                time, addresses, facts, hosts, storage, connectionFailures, liveData, measured, backup, services);
+                time,
+                addresses,
+                facts,
+                hosts,
+                storage,
+                connectionFailures,
+                liveData,
+                measured,
+                backup,
+                services,
+                members);
     }
 
-    public Evidence withBackup(Optional<LatestBackup> latest) {
+    public Evidence withCopies(MemberComparison compared, Optional<LatestBackup> latest) {
         return new Evidence(
-                time, addresses, facts, hosts, storage, connectionFailures, liveData, measurements, latest, services);
+                time,
+                addresses,
+                facts,
+                hosts,
+                storage,
+                connectionFailures,
+                liveData,
+                measurements,
+                latest,
+                services,
+                compared);
     }
 
     Evidence withServices(ServiceEvidence observed) {
         return new Evidence(
-                time, addresses, facts, hosts, storage, connectionFailures, liveData, measurements, backup, observed);
+                time,
+                addresses,
+                facts,
+                hosts,
+                storage,
+                connectionFailures,
+                liveData,
+                measurements,
+                backup,
+                observed,
+                members);
     }
 
     /** Returns the certificates that the control plane and the kubelets use, with the earliest expiry first. */

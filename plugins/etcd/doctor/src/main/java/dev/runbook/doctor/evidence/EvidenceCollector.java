@@ -3,7 +3,9 @@ package dev.runbook.doctor.evidence;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cluster.facts.ClusterFactCollector;
+import dev.runbook.cluster.facts.RunningClusterReader;
 import dev.runbook.controlplane.client.EtcdMemberClient;
+import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -87,13 +89,11 @@ public record EvidenceCollector(
                 failures.put(name, describeLostHost(name, e));
                 return host;
             }
-            return host.findMemberStatusIfLeaderKnown().isEmpty()
-                            && host.surviving().isEmpty()
-                    ? ClusterFactCollector.addMemberDataOnDisk(nodes, host)
-                    : host;
+            return host;
         }));
         reached.keySet().removeAll(failures.keySet());
-        var complete = CertificateFileCollector.addCertificatesToFacts(new ClusterFacts(reached, groups), nodes);
+        var complete = CertificateFileCollector.addCertificatesToFacts(
+                new RunningClusterReader(nodes, new ClusterFacts(reached, groups)).addDataOutsideCluster(), nodes);
         return new Evidence(
                 clock.instant(),
                 addresses,
@@ -104,7 +104,8 @@ public record EvidenceCollector(
                 estimateLiveDataSize(complete),
                 List.of(),
                 Optional.empty(),
-                services);
+                services,
+                MemberComparison.NONE);
     }
 
     /**
@@ -154,7 +155,7 @@ public record EvidenceCollector(
         var passed = stable.filter(found -> lost.isEmpty()
                 && found.stream(ServiceObservation.Symptom.class).findAny().isEmpty());
         var settled = collect(List.copyOf(lost.values()), _ -> {}, passed);
-        return settled.withServices(settled.services().prepend(exits)).withBackup(evidence.backup());
+        return settled.withServices(settled.services().prepend(exits));
     }
 
     private static Problem describeLostHost(String name, NodeUnreachableException failure) {

@@ -2,7 +2,10 @@ package dev.runbook.doctor.evidence;
 
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.catalog.Backup;
+import dev.runbook.backup.catalog.BackupContinuity;
 import dev.runbook.backup.catalog.BackupPart;
+import dev.runbook.etcd.copies.DataFingerprint;
+import dev.runbook.etcd.copies.DataRelation;
 import dev.runbook.steps.shared.RecoverySource;
 import java.time.Instant;
 import java.util.List;
@@ -14,14 +17,15 @@ import java.util.stream.Stream;
  * The backup from which a cluster would be restored.
  *
  * @param location the value of the restore runbook's {@code snapshot} input
+ * @param cluster the comparable evidence from the running cluster, if a member has a leader
  * @param peerUrls the peer URLs of the members when the backup was taken
  * @param keyOptions the command-line options that provide the keys to decrypt and verify the backup
  */
 public record LatestBackup(
         String location,
         Instant taken,
-        long revision,
-        String clusterId,
+        DataFingerprint data,
+        Optional<DataFingerprint> cluster,
         List<String> peerUrls,
         List<String> keyOptions) {
     public LatestBackup {
@@ -50,8 +54,8 @@ public record LatestBackup(
         return new LatestBackup(
                 urlAndOptions.length == 1 ? location : location + urlAndOptions[1],
                 backup.name().taken(),
-                snapshot.map(BackupManifest.Snapshot::revision).orElse(0L),
-                snapshot.map(BackupManifest.Snapshot::clusterId).orElse(""),
+                snapshot.map(BackupManifest.Snapshot::fingerprint).orElse(DataFingerprint.ofRevision("", 0)),
+                Optional.empty(),
                 snapshot.stream()
                         .flatMap(content -> content.members().stream())
                         .flatMap(member -> member.peerUrls().stream())
@@ -60,6 +64,21 @@ public record LatestBackup(
     }
 
     public RecoverySource toSource() {
-        return new RecoverySource.Snapshot(revision, clusterId, Optional.of(taken));
+        return new RecoverySource.Snapshot(data, Optional.of(taken));
+    }
+
+    public LatestBackup withCluster(Optional<DataFingerprint> observed) {
+        return new LatestBackup(location, taken, data, observed, peerUrls, keyOptions);
+    }
+
+    public boolean isMissingFromCluster() {
+        return cluster.filter(running -> BackupContinuity.hasLost(running, data))
+                .isPresent();
+    }
+
+    /** Returns whether the cluster is behind the backup or has other writes, rather than being incomparable. */
+    public boolean isCertainlyMissing() {
+        return cluster.filter(running -> data.isAheadOf(running) || running.compareWith(data) == DataRelation.DIVERGED)
+                .isPresent();
     }
 }

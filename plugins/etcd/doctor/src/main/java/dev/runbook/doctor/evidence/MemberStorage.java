@@ -1,10 +1,8 @@
 package dev.runbook.doctor.evidence;
 
-import dev.runbook.controlplane.client.EtcdMemberClient.HashKvResult;
 import dev.runbook.controlplane.facts.MemberDataOnDisk.DataCopy;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Evidence about a member's data that does not depend on the configured data directory being the right one. Each part
@@ -13,11 +11,9 @@ import java.util.Optional;
  * @param openLogs the WAL files that etcd processes hold open, as the kernel names them inside the container
  * @param dataElsewhere the member data in the directories that the other members use, or that are used by default
  * @param leftovers the size in bytes of each file that etcd neither reads nor removes, by path
- * @param hash the hash of the member's keys, which is computed only under the CORRUPT alarm
  */
-public record MemberStorage(
-        List<String> openLogs, List<DataCopy> dataElsewhere, Map<String, Long> leftovers, Optional<HashKvResult> hash) {
-    public static final MemberStorage EMPTY = new MemberStorage(List.of(), List.of(), Map.of(), Optional.empty());
+public record MemberStorage(List<String> openLogs, List<DataCopy> dataElsewhere, Map<String, Long> leftovers) {
+    public static final MemberStorage EMPTY = new MemberStorage(List.of(), List.of(), Map.of());
 
     public MemberStorage {
         openLogs = List.copyOf(openLogs);

@@ -5,15 +5,12 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.cluster.facts.MemberDataFactCollector;
 import dev.runbook.controlplane.action.ControlPlaneQuery;
-import dev.runbook.controlplane.client.EtcdMemberClient;
-import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.DataDirectoryFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.facts.MemberDataOnDisk.DataCopy;
 import dev.runbook.controlplane.facts.MemberFacts;
-import dev.runbook.controlplane.model.EtcdAlarms;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
 import dev.runbook.transport.NodeSet;
 import java.time.Duration;
@@ -53,10 +50,7 @@ record MemberStorageCollector(NodeSet nodes, ClusterFacts cluster, HostFacts hos
                         || (disk.totalInodes() > 0 && disk.freeInodes() < AMPLE_FREE_INODES));
         var openLogs = works ? List.<String>of() : listNames(new ControlPlaneQuery.OpenWalFilesQuery());
         return new MemberStorage(
-                openLogs,
-                works ? List.of() : findDataElsewhere(openLogs),
-                lacksSpace ? findLeftovers() : Map.of(),
-                computeHash());
+                openLogs, works ? List.of() : findDataElsewhere(openLogs), lacksSpace ? findLeftovers() : Map.of());
     }
 
     private List<String> listNames(HostQuery query) throws NodeUnreachableException {
@@ -115,20 +109,5 @@ record MemberStorageCollector(NodeSet nodes, ClusterFacts cluster, HostFacts hos
             }
         }
         return sizes;
-    }
-
-    /** Hashes the keys at the current revision, which does not advance because the alarm blocks writes. */
-    private Optional<EtcdMemberClient.HashKvResult> computeHash() throws NodeUnreachableException {
-        var status =
-                host.memberStatus().filter(found -> !found.alarms().stream().allMatch(EtcdAlarms::isNoSpace));
-        if (status.isEmpty()) {
-            return Optional.empty();
-        }
-        try (var client = EtcdMemberClient.open(nodes.node(host.host()), member.access())) {
-            return Optional.of(client.computeHashAt(status.get().revision()));
-        } catch (MemberUnreachableException e) {
-            // Without the hash, the diagnosis reports the alarm as unconfirmed.
-            return Optional.empty();
-        }
     }
 }

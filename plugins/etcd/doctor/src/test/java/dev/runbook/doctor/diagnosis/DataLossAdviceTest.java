@@ -91,11 +91,18 @@ class DataLossAdviceTest {
 
     @Test
     void withholdsAdviceThatOnlyOneSourceSupports() {
-        for (var cluster :
-                List.of(hideFilesOfRunningMajority(), raiseCorruptAlarm().setHash("cp3", 8))) {
-            assertThat(listLosingSteps(cluster.diagnose())).isEmpty();
-            assertThat(cluster.diagnose().causes().getFirst().summary()).startsWith("unconfirmed: ");
-        }
+        var diagnosis = hideFilesOfRunningMajority().diagnose();
+
+assertThat(listLosingSteps(diagnosis)).isEmpty();
+assertThat(diagnosis.causes().getFirst().summary()).startsWith("unconfirmed: ");
+}
+
+@Test
+void blamesNoMemberUnlessMajorityAgrees() {
+var diagnosis = raiseCorruptAlarm().setHash("cp3", 8).diagnose();
+
+assertThat(listLosingSteps(diagnosis)).isEmpty();
+assertThat(diagnosis.causes().getFirst().summary()).endsWith("it is unknown which member is right");
     }
 
     @Test

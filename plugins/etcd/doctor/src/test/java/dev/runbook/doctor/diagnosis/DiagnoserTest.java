@@ -310,12 +310,44 @@ class DiagnoserTest {
 
     @Test
     void suggestsRecoveringOfflineMembersFirstWhenClusterHasLessDataThanBackup() {
-        assertCauses(stacked(5).stopMember("cp4").powerOff("cp5").addBackup(90_000), ClusterStatus.DEGRADED, """
-            etcd is running, but has less data than the latest backup
+        var cluster = stacked(5).stopMember("cp4").setHistory("cp4", 2, "abc", Optional.of("")).powerOff("cp5");
+
+        assertCauses(cluster.setStatus("revision", 1L).addBackup(3), ClusterStatus.DEGRADED, """
+            the cluster may lack writes that cp4 has
               ssh cp5 uptime
-              runbook apply restore-lost-quorum -i prod.yml -e data=cp4:/var/lib/etcd --unreachable cp5
+              runbook apply restore-lost-quorum -i prod.yml -e data=cp4:/var/lib/etcd -e survivor=cp4 --unreachable cp5
+              runbook apply rejoin -i prod.yml -e member=cp4 -e allow=cluster-lacks-writes --unreachable cp5
               runbook apply restore -i prod.yml -e snapshot=s3://bucket/prod/latest --unreachable cp5 --identity key.txt
             """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abcd, systemctl start", "'', restore-lost-quorum", "ab, restore-lost-quorum", "wxyz, restore-lost-quorum", "abxy, apply rejoin", "...., apply rejoin"})
+    void startsStoppedMemberOnlyIfClusterContinuesItsData(String clusterHistory, String advice) {
+        var cluster = external().stopMember("etcd3").setHistory("etcd3", 2, "abc", Optional.of(clusterHistory));
+
+        assertThat(cluster.diagnose().causes()).singleElement().satisfies(cause -> assertThat(cause.steps().getFirst().commands().getFirst()).contains(advice));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, ab, abc, systemctl start", "3, '', '', survivor=etcd3", "1, '', '', survivor=etcd3", "1, x, abc, restore-lost-quorum"})
+    void startsStoppedClusterOnlyIfMembersHaveOneHistory(long term, String first, String second, String advice) {
+        var cluster = external().stopMember("etcd1").stopMember("etcd2").stopMember("etcd3")
+                .setHistory("etcd1", term, first, Optional.empty())
+                .setHistory("etcd2", second.isEmpty() ? term : 2, second, Optional.empty())
+                .setHistory("etcd3", 2, "abc", Optional.empty());
+
+        assertThat(findFirstStep(cluster).commands().getFirst()).contains(advice);
+    }
+
+    @Test
+    void reportsMemberWithOtherDataWithoutAlarm() {
+        assertCauses(stacked().setHash("cp1", 7).setHash("cp2", 8).setHash("cp3", 7), ClusterStatus.DEGRADED, """
+            cp2: the member's data differs from the data of the other members
+              runbook apply remove-member -i prod.yml -e member=cp2
+              runbook apply rejoin -i prod.yml -e member=cp2 -e allow=cluster-lacks-writes
+            """);
+        assertCauses(stacked().failHash("cp2"), ClusterStatus.AT_RISK, "warning: the members' data could not be compared");
     }
 
     @Test
@@ -326,10 +358,7 @@ class DiagnoserTest {
         assertThat(findFirstStep(stacked()
                                 .setHash("cp1", 7)
                                 .setHash("cp3", 7)
-                                .setStatus("alarms", List.of("CORRUPT a2")))
-                        .commands()
-                        .getFirst())
-                .contains("endpoint hashkv");
+                                .setStatus("alarms", List.of("CORRUPT a2"))).commands().getFirst()).endsWith("remove-member -i prod.yml -e member=cp2");
     }
 
     @Test
@@ -420,7 +449,7 @@ class DiagnoserTest {
     void reportsClusterWhoseDataIsOlderThanLatestBackup() {
         assertCauses(stacked().addBackup(500), ClusterStatus.HEALTHY, "");
         assertCauses(stacked().addBackup(90_000), ClusterStatus.DEGRADED, """
-            etcd is running, but has less data than the latest backup
+            the cluster may lack writes that a backup has
               runbook apply restore -i prod.yml -e snapshot=s3://bucket/prod/latest --identity key.txt
             """);
     }

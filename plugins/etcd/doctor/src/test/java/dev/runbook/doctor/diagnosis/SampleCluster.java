@@ -1,5 +1,7 @@
 package dev.runbook.doctor.diagnosis;
 
+import java.util.stream.IntStream;
+import dev.runbook.etcd.copies.SampledWrite;
 import static dev.runbook.controlplane.facts.FactEdits.copy;
 
 import dev.runbook.api.action.ProbeResult;
@@ -11,7 +13,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.cluster.facts.WalReach;
 import dev.runbook.cluster.health.HealthIndicator;
 import dev.runbook.cluster.health.MemberHealth;
-import dev.runbook.controlplane.client.EtcdMemberClient;
+import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.configuration.HostConfiguration;
 import dev.runbook.controlplane.facts.CertificateFile;
 import dev.runbook.controlplane.facts.ClusterFacts;
@@ -32,6 +34,7 @@ import dev.runbook.doctor.evidence.LiveDataEstimate;
 import dev.runbook.doctor.evidence.MemberStorage;
 import dev.runbook.doctor.evidence.ServiceEvidence;
 import dev.runbook.doctor.evidence.ServiceObservation;
+import dev.runbook.etcd.copies.DataFingerprint;
 import dev.runbook.transport.NodeLockRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +60,8 @@ final class SampleCluster {
     private final List<CertificateFile> certificates = new ArrayList<>();
     private final List<MemberHealth> measurements = new ArrayList<>();
     private final List<ServiceObservation> observations = new ArrayList<>();
+    private final Map<String, DataFingerprint> hashes = new LinkedHashMap<>();
+    private final List<String> hashFailures = new ArrayList<>();
     private ClusterFacts facts;
     private Optional<LiveDataEstimate> liveData = Optional.empty();
     private Optional<LatestBackup> backup = Optional.empty();
@@ -129,8 +134,12 @@ final class SampleCluster {
                 failures,
                 liveData,
                 measurements,
-                backup,
-                new ServiceEvidence(observations));
+                backup.map(found -> found.withCluster(facts.memberStatuses()
+                        .filter(status -> status.leaderId().isPresent())
+                        .findFirst()
+                        .map(status -> DataFingerprint.ofRevision("c1", status.revision())))),
+                new ServiceEvidence(observations),
+                new MemberComparison(hashes, hashFailures));
     }
 
     ShellCommandBuilder createCommands() {
@@ -160,7 +169,21 @@ final class SampleCluster {
     }
 
     SampleCluster setHash(String host, long hash) {
-        return setStorage(host, "hash", Optional.of(new EtcdMemberClient.HashKvResult(hash, -1, 500)));
+        hashes.put(
+                host,
+                new DataFingerprint(
+                        "c1",
+                        500,
+                        500,
+                        Optional.empty(),
+                        Optional.of(new DataFingerprint.KvHash(500, -1, hash)),
+                        Optional.empty()));
+        return this;
+    }
+
+    SampleCluster failHash(String host) {
+        hashFailures.add(host + ": timed out");
+        return this;
     }
 
     SampleCluster observe(ServiceObservation... observed) {
@@ -230,7 +253,24 @@ final class SampleCluster {
         return editFacts(host, found -> found.withMemberDataOnDisk(List.of(data)));
     }
 
-    /** Gives a host a copy of a data directory whose log has been applied completely. */
+    /** Sets the writes of a stopped member and of the running cluster. A dot stands for a compacted write. */
+SampleCluster setHistory(String host, long term, String own, Optional<String> ofCluster) {
+    var path = facts.of(host).member().orElseThrow().data().path();
+var data = copy(createData(host, path, "c1", term, own.length(), own.length(), own.length() + 1),
+            Map.of("content", Optional.of(toFingerprint(term, own)), "cluster", ofCluster.map(history -> toFingerprint(term + 1, history))));
+    
+    
+    return editFacts(host, found -> found.withMemberDataOnDisk(List.of(data)));
+}
+
+private static DataFingerprint toFingerprint(long term, String history) {
+    var writes = IntStream.range(0, history.length()).filter(index -> history.charAt(index) != '.')
+            .mapToObj(index -> new SampledWrite(index + 2, 1, index, history.charAt(index))).toList();
+    return new DataFingerprint("c1", history.length() + 1, history.length() + 1,
+            Optional.of(new DataFingerprint.LogPosition(term, history.length())), Optional.empty(), Optional.of(writes));
+}
+
+/** Gives a host a copy of a data directory whose log has been applied completely. */
     SampleCluster addCopy(String host, String directory, String clusterId, long revision) {
         var copy = new MemberDataOnDisk.DataCopy(
                 createData(host, directory, clusterId, 2, revision + 400, revision + 400, revision),
@@ -258,7 +298,9 @@ final class SampleCluster {
                 1 << 20,
                 1 << 20,
                 false,
-                Optional.of(revision));
+                Optional.of(revision),
+                Optional.empty(),
+                Optional.empty());
     }
 
     SampleCluster unmountDataDisk(String host, String source) {
@@ -401,8 +443,8 @@ final class SampleCluster {
         backup = Optional.of(new LatestBackup(
                 "s3://bucket/prod/latest",
                 SampleFacts.NOW.minusSeconds(3600),
-                revision,
-                "c1",
+                DataFingerprint.ofRevision("c1", revision),
+                Optional.empty(),
                 List.of("https://10.0.0.1:2380"),
                 List.of("--identity", "key.txt")));
         return this;

@@ -123,6 +123,8 @@ public final class QuorumLossScenario {
                 member.data().databaseBytes(),
                 member.data().walBytes(),
                 false,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 }

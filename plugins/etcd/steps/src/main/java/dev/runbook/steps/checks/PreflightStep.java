@@ -4,6 +4,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.StepCategory;
@@ -17,6 +18,7 @@ import dev.runbook.controlplane.facts.PeerUrls;
 import dev.runbook.controlplane.facts.StartupPrerequisite;
 import dev.runbook.controlplane.model.ControlPlaneFlag;
 import dev.runbook.controlplane.model.StartupRequirement;
+import dev.runbook.controlplane.step.ClusterFactRequest;
 import dev.runbook.controlplane.step.SnapshotFacts;
 import dev.runbook.controlplane.step.SnapshotReader;
 import dev.runbook.etcd.config.startup.BackendQuota;
@@ -25,6 +27,7 @@ import dev.runbook.etcd.metrics.EtcdMetric;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.ControlPlaneStep;
+import dev.runbook.steps.shared.DataConflict;
 import dev.runbook.steps.shared.DefragTempFileCheck;
 import dev.runbook.steps.shared.EtcdAuthChecks;
 import dev.runbook.steps.shared.EtcdServerBinary;
@@ -105,12 +108,21 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
     }
 
     @Override
+    public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
+        return List.of(new ClusterFactRequest.StoppedMembersRequest());
+    }
+
+    @Override
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
         var found = new ArrayList<Problem>();
         found.addAll(addSnapshotPathToRestoreHints(context, parameters.snapshot()));
         found.addAll(checkHost(context, parameters));
 
         found.addAll(MemberChecks.runMemberChecks(context));
+        // A restore compares the data with its snapshot instead.
+        if (context.isFirstHost() && parameters.snapshot().isEmpty()) {
+            DataConflict.find(context.cluster()).map(DataConflict::toProblem).ifPresent(found::add);
+        }
 
         parameters.snapshot().ifPresent(path -> {
             switch (context.snapshots().read(path)) {

@@ -67,8 +67,8 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
             boolean etcd,
 
             @Doc("The members that must be healthy. With `all`, every member must be healthy. With `quorum`, which"
-                    + " is intended for backups, one member that has a leader is enough, and each unreachable"
-                    + " member causes a warning.")
+                    + " is intended for backups, one member that has a leader is enough, each unreachable"
+                    + " member causes a warning, and the KV hashes are compared at any size.")
             @Default("all")
             MemberHealthRequirement members,
 
@@ -369,7 +369,8 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                     .filter(status -> !status.alarms().isEmpty())
                     .ifPresent(status -> warnings.add(
                             createAlarmWarning(status.alarms().stream().sorted().toList())));
-            addWaitAction(new ControlPlaneProbe.BestEffortConsistencyProbe(collectMemberConnectionConfigs(compared)));
+            addWaitAction(new ControlPlaneProbe.BestEffortConsistencyProbe(
+                    collectMemberConnectionConfigs(compared), Optional.of(true)));
         }
 
         private static Problem createAlarmWarning(List<String> alarms) {

@@ -27,6 +27,7 @@ import dev.runbook.steps.rolling.MemberWithOutdatedVersion;
 import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.ControlPlaneStep;
+import dev.runbook.steps.shared.DataConflict;
 import dev.runbook.steps.shared.DataDiskChecks;
 import dev.runbook.steps.shared.EtcdConfigEditor;
 import dev.runbook.steps.shared.EtcdServerBinary;
@@ -197,7 +198,13 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                 .flatMap(status -> checkAlreadyRunningMember(context, status, parameters, cluster))
                 .ifPresent(problems::add);
         checkVersionCompatibility(context, member).ifPresent(problems::add);
-        if (problems.isEmpty() && former.isPresent() && hasMemberData(member) && isMemberStopped(context, member)) {
+        if (problems.isEmpty()
+                && former.isPresent()
+                && hasMemberData(member)
+                && isMemberStopped(context, member)
+                && DataConflict.find(context.cluster())
+                        .filter(conflict -> conflict.directory().host().equals(host))
+                        .isEmpty()) {
             problems.add(Problem.onHost(
                     host,
                     "member-only-stopped",

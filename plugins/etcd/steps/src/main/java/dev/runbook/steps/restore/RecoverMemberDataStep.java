@@ -26,6 +26,7 @@ import dev.runbook.controlplane.step.ClusterFactRequest;
 import dev.runbook.controlplane.step.SnapshotReader;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.ControlPlaneStep;
+import dev.runbook.steps.shared.DataConflict;
 import dev.runbook.steps.shared.DataDiskChecks;
 import dev.runbook.steps.shared.EtcdServerBinary;
 import dev.runbook.steps.shared.MemberDiagnostics;
@@ -457,6 +458,9 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                 }
                 for (var each : data) {
                     switch (each) {
+                        // A pre-flight check has read this data only to compare it with the running cluster.
+                        case MemberDataOnDisk.RecoverableData compared
+                        when compared.cluster().isPresent() -> {}
                         case MemberDataOnDisk.RecoverableData usable -> {
                             boolean ownData = facts.member().stream()
                                     .anyMatch(member -> member.data().path().equals(usable.folder()));
@@ -481,6 +485,15 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                             exclusionReasons.add(host + ": the data in " + directory + " cannot be used: " + reason);
                     }
                 }
+            }
+            // Members that started with empty directories may have the highest term.
+            var empty = found.stream()
+                    .filter(each -> each.data().fingerprint().hasNeverStoredKey())
+                    .toList();
+            if (empty.size() < found.size()) {
+                found.removeAll(empty);
+                empty.forEach(each ->
+                        exclusionReasons.add(each.host() + ": " + each.data().folder() + " has never stored a key"));
             }
             found.sort(BY_LOG);
             var leader = context.cluster()
@@ -540,17 +553,17 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                                 + ranked.getFirst().host() + " anyway, add `-e survivor="
                                 + ranked.getFirst().host() + "`"));
             }
-            var clusters = filterCandidateDataDirectories(parameters)
-                    .collect(Collectors.groupingBy(survivor -> survivor.data().clusterId()));
-            return clusters.size() == 1
+            var best = selectBestDataDirectory(parameters);
+            return filterCandidateDataDirectories(parameters).allMatch(best::hasHistoryOf)
                     ? List.of()
                     : List.of(Problem.onCommandLine(
                             "data-from-different-clusters",
-                            "the hosts contain data from different clusters: "
+                            "the hosts contain data from different clusters or histories: "
                                     + ranked.stream()
                                             .map(survivor -> survivor.name() + " (cluster "
                                                     + survivor.data().clusterId() + ", last index "
-                                                    + survivor.data().index() + ")")
+                                                    + survivor.data().index() + ", "
+                                                    + survivor.toSource().describeRevision() + ")")
                                             .collect(Collectors.joining(", ")),
                             "use -e survivor=HOST to select the host from which to recover the data"));
         }
@@ -572,6 +585,16 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
         /** Returns the index of the last Raft entry known to be committed. Applied entries count as committed. */
         long lastCommittedIndex() {
             return Math.max(data.committed(), data.applied());
+        }
+
+        /** Returns whether the logs belong to one history, which is necessary for their order to mean anything. */
+        boolean hasHistoryOf(CandidateDataDirectory other) {
+            return equals(other)
+                    || (data.clusterId().equals(other.data.clusterId())
+                            && data.content()
+                                    .flatMap(own -> other.data.content().map(own::compareWith))
+                                    .filter(DataConflict::isConflict)
+                                    .isEmpty());
         }
 
         /** Returns whether a snapshot of this data has every write that is in the other data's database. */

@@ -106,7 +106,8 @@ final class RestorePlanner {
                 .map(Problem::asWarning)
                 .ifPresent(warnings::add);
         if (context.isFirstHost()) {
-            RecoverySource.checkSnapshotIsNewest(context.cluster(), snapshot).ifPresent(warnings::add);
+            RecoverySource.checkSnapshotIsNewest(context.cluster(), snapshot, context.snapshots())
+                    .ifPresent(warnings::add);
         }
         var spec = buildMemberSpec(member.get(), cluster, bump);
         if (remoteOnly && context.isFirstHost()) {

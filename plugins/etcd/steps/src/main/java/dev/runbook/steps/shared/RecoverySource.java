@@ -7,6 +7,9 @@ import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.facts.MemberDataOnDisk.RecoverableData;
 import dev.runbook.controlplane.step.SnapshotFacts;
+import dev.runbook.controlplane.step.SnapshotReader;
+import dev.runbook.etcd.copies.DataFingerprint;
+import dev.runbook.etcd.copies.DataRelation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,26 +20,26 @@ import java.util.stream.Stream;
 
 /** Data from which a cluster can be recovered. Plans and {@code runbook doctor} compare all sources in the same way. */
 public sealed interface RecoverySource {
-    /** Returns the revision that the source is known to contain. */
-    long revision();
+    DataFingerprint fingerprint();
 
-    /** Returns the highest revision that the source may contain. */
-    long highestRevision();
+    default long revision() {
+        return fingerprint().revision();
+    }
 
-    /** Returns the cluster ID in hexadecimal, or an empty string if it is unknown. */
-    String clusterId();
+    default long highestRevision() {
+        return fingerprint().highestRevision();
+    }
+
+    default String clusterId() {
+        return fingerprint().clusterId();
+    }
 
     /**
      * A snapshot file or a backup.
      *
      * @param taken the time of the snapshot, if it is known
      */
-    record Snapshot(long revision, String clusterId, Optional<Instant> taken) implements RecoverySource {
-        @Override
-        public long highestRevision() {
-            return revision;
-        }
-    }
+    record Snapshot(DataFingerprint fingerprint, Optional<Instant> taken) implements RecoverySource {}
 
     /**
      * A data directory on a host.
@@ -46,24 +49,9 @@ public sealed interface RecoverySource {
      */
     record Directory(String host, RecoverableData data, boolean ownData, Optional<Instant> retainedAt)
             implements RecoverySource {
-        /** Orders logs as a Raft election does. */
-        private static final Comparator<RecoverableData> BY_LOG =
-                Comparator.comparingLong(RecoverableData::term).thenComparingLong(RecoverableData::index);
-
         @Override
-        public long revision() {
-            return data.revision().orElse(1L);
-        }
-
-        /** Counts one revision for each entry that is only in the write-ahead log, which is the most that it can add. */
-        @Override
-        public long highestRevision() {
-            return revision() + Math.max(0, data.index() - data.applied());
-        }
-
-        @Override
-        public String clusterId() {
-            return data.clusterId();
+        public DataFingerprint fingerprint() {
+            return data.fingerprint();
         }
 
         /** Returns the value of the input {@code survivor} that selects this directory. */
@@ -79,7 +67,9 @@ public sealed interface RecoverySource {
 
         /** Returns the inputs with which the runbooks salvage and restore-lost-quorum use this directory. */
         public List<String> listInputs() {
-            return ownData ? List.of("survivor=" + host) : List.of("data=" + location(), "survivor=" + name());
+            return ownData && data.cluster().isEmpty()
+                    ? List.of("survivor=" + host)
+                    : List.of("data=" + location(), "survivor=" + name());
         }
     }
 
@@ -87,16 +77,9 @@ public sealed interface RecoverySource {
         return "revision " + revision() + (highestRevision() > revision() ? " to " + highestRevision() : "");
     }
 
-    /** Returns whether this source has writes that the other source lacks. */
+    /** Returns whether this source has come further than the other source. */
     default boolean isNewerThan(RecoverySource other) {
-        if (revision() > other.highestRevision()) {
-            return true;
-        }
-        return highestRevision() > other.revision()
-                && clusterId().equals(other.clusterId())
-                && this instanceof Directory mine
-                && other instanceof Directory theirs
-                && Directory.BY_LOG.compare(mine.data(), theirs.data()) > 0;
+        return fingerprint().isAheadOf(other.fingerprint());
     }
 
     /** Returns the source that no other source is newer than. Of equally recent sources, the first is returned. */
@@ -104,7 +87,7 @@ public sealed interface RecoverySource {
         return sources.stream().reduce((best, next) -> next.isNewerThan(best) ? next : best);
     }
 
-    /** Returns the usable data on the hosts. The data is read only if no member has a leader or if a step names it. */
+    /** Returns the usable data on the hosts. The data of a member that has a leader is read only if a step names it. */
     static List<Directory> listDirectories(ClusterFacts cluster) {
         return cluster.hosts().values().stream()
                 .flatMap(host -> host.surviving().orElse(List.of()).stream().flatMap(data -> toDirectory(host, data)))
@@ -153,12 +136,29 @@ public sealed interface RecoverySource {
     }
 
     /** Returns a warning if a directory has writes that the snapshot lacks. */
-    static Optional<Problem> checkSnapshotIsNewest(ClusterFacts cluster, SnapshotFacts snapshot) {
+    static Optional<Problem> checkSnapshotIsNewest(
+            ClusterFacts cluster, SnapshotFacts snapshot, SnapshotReader snapshots) {
+        // The plan compares the snapshot with a running cluster key by key, so only data beyond that cluster counts
+        // here.
+        boolean isRunning =
+                cluster.memberStatuses().anyMatch(status -> status.leaderId().isPresent());
+        var directories = isRunning
+                ? DataConflict.find(cluster).map(DataConflict::directory).stream()
+                        .toList()
+                : listDirectories(cluster);
+        var fingerprint = new DataFingerprint(
+                "",
+                snapshot.revision(),
+                snapshot.revision(),
+                Optional.empty(),
+                Optional.empty(),
+                directories.isEmpty() ? Optional.empty() : snapshots.sampleWrites(snapshot.path()));
         return checkForAbandonedRun(cluster)
+                .filter(_ -> !isRunning)
                 .or(() -> checkIsNewest(
-                        new Snapshot(snapshot.revision(), "", Optional.empty()),
+                        new Snapshot(fingerprint, Optional.empty()),
                         "the snapshot",
-                        listDirectories(cluster),
+                        directories,
                         "to recover that data instead, run restore-lost-quorum without `snapshot`, and with "));
     }
 
@@ -193,14 +193,22 @@ public sealed interface RecoverySource {
     static Optional<Problem> checkIsNewest(
             RecoverySource selected, String description, List<Directory> directories, String hint) {
         return findNewest(directories.stream()
-                        .filter(other -> other.isNewerThan(selected) && !other.isReplacedByRestore(directories))
+                        .filter(other -> other.isNewerThan(selected)
+                                || (other.ownData()
+                                        && other.revision() > 1
+                                        && other.fingerprint().compareWith(selected.fingerprint())
+                                                == DataRelation.DIVERGED))
+                        .filter(other -> !other.isReplacedByRestore(directories))
                         .toList())
                 .map(newest -> {
                     var options = new ArrayList<String>();
                     newest.listInputs().forEach(input -> options.addAll(List.of("-e", input)));
                     return Problem.onCommandLine(
                                     "newer-data-exists",
-                                    "newer data exists: " + newest.host() + ":"
+                                    (newest.isNewerThan(selected)
+                                                    ? "newer data exists: "
+                                                    : "data with a different history exists: ")
+                                            + newest.host() + ":"
                                             + newest.data().folder() + " is at " + newest.describeRevision() + ", but "
                                             + description + " is at " + selected.describeRevision(),
                                     hint + "`" + CommandText.formatCommandLine(options) + "`")

@@ -1,6 +1,7 @@
 package dev.runbook.steps.shared;
 
 import dev.runbook.controlplane.facts.ClusterFacts;
+import dev.runbook.etcd.copies.DataFingerprint;
 import java.util.OptionalLong;
 
 /**
@@ -10,7 +11,7 @@ import java.util.OptionalLong;
  */
 public sealed interface RevisionBump {
     /** The margin, in revisions, for writes that occur between fact gathering and stopping the members. */
-    long MARGIN = 1_000_000;
+    long MARGIN = DataFingerprint.RESTORE_BUMP;
 
     /** The margin, in revisions, when a configured member is unreachable and may be ahead of the reachable members. */
     long MARGIN_WITH_UNREACHABLE_MEMBER = 100_000_000;

@@ -1,5 +1,7 @@
 package dev.runbook.runtime.plan;
 
+import dev.runbook.etcd.copies.DataFingerprint;
+import dev.runbook.etcd.copies.SampledWrite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
@@ -24,7 +26,20 @@ class SalvageTest {
             "/var/lib/etcd/default", "/var/lib/etcd/default/member/wal", "0.wal", 1, "00", 8192, "");
 
     private static final MemberDataOnDisk.RecoverableData BEHIND = new MemberDataOnDisk.RecoverableData(
-            FILES, "a1", "c1", 4, 90, 90, 90, 0, 1 << 20, 64 << 20, false, Optional.of(80L));
+            FILES,
+            "a1",
+            "c1",
+            4,
+            90,
+            90,
+            90,
+            0,
+            1 << 20,
+            64 << 20,
+            false,
+            Optional.of(80L),
+            Optional.empty(),
+            Optional.empty());
 
     /** The data of a member whose database lags behind the other members' databases, but whose WAL is up to date. */
     private static final MemberDataOnDisk.RecoverableData AHEAD =
@@ -107,8 +122,25 @@ class SalvageTest {
         assertThat(selectedHost(facts, "survivor: etcd1")).isEqualTo("etcd1");
     }
 
-    @Test
-    void warnsIfSelectedDataIsNotNewest() throws IOException {
+    private static MemberDataOnDisk withWrite(long term, long revision, int value) {
+    var writes = revision == 1 ? List.<SampledWrite>of() : List.of(new SampledWrite(2, 1, 0, value));
+    var content = new DataFingerprint("c1", revision, revision, Optional.of(new DataFingerprint.LogPosition(term, 90)), Optional.empty(), Optional.of(writes));
+    return FactEdits.copy(BEHIND, Map.of("term", term, "revision", Optional.of(revision), "content", Optional.of(content)));
+}
+
+@Test
+void doesNotTrustHigherTermOfMemberThatStartedWithoutData() throws IOException {
+    var old = withWrite(2, 80, 7);
+    assertThat(selectedHost(factsWithoutQuorum(Map.of("etcd1", withWrite(9, 1, 0), "etcd2", old)), "")).isEqualTo("etcd2");
+
+    var rewritten = factsWithoutQuorum(Map.of("etcd1", withWrite(9, 200, 8), "etcd2", old));
+    assertThat(errorCodes(rewritten, "")).containsExactly("data-from-different-clusters");
+    assertThat(SamplePlans.requirePlan(planSalvage(rewritten, "survivor: etcd1")).warnings())
+            .singleElement().satisfies(warning -> assertThat(warning.summary()).contains("a different history", "etcd2"));
+}
+
+@Test
+void warnsIfSelectedDataIsNotNewest() throws IOException {
         var facts = factsWithoutQuorum(Map.of("etcd1", BEHIND, "etcd2", AHEAD));
         assertThat(SamplePlans.requirePlan(planSalvage(facts, "")).warnings()).isEmpty();
         assertThat(SamplePlans.requirePlan(planSalvage(facts, "survivor: etcd1"))

@@ -2,14 +2,18 @@ package dev.runbook.controlplane.action.execution;
 
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.EtcdMemberClient.MemberStatusReport;
+import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.client.MemberDialer;
 import dev.runbook.controlplane.client.MemberDialer.MemberEndpoint;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.transport.NodeSet;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -21,12 +25,12 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
      * @param name the member's name in the cluster
      * @param revision the highest revision of all members that responded
      * @param size the approximate snapshot size in bytes
-     * @param skipReasons the reasons why other endpoints cannot be used
+     * @param warnings the reasons why other endpoints cannot be used or were not compared
      */
     public record SelectedMember(
-            EtcdConnectionConfig access, String name, long revision, long size, List<String> skipReasons) {
+            EtcdConnectionConfig access, String name, long revision, long size, List<String> warnings) {
         public SelectedMember {
-            skipReasons = List.copyOf(skipReasons);
+            warnings = List.copyOf(warnings);
         }
     }
 
@@ -42,7 +46,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
     }
 
     /**
-     * Queries all endpoints in parallel and selects a member to back up. Prefers a follower, because taking a snapshot
+     * Compares the members, and selects one whose data the majority has. Prefers a follower, because taking a snapshot
      * puts load on the member.
      *
      * @throws NoSuitableMemberException if no member can be backed up, or if the endpoints belong to different clusters
@@ -55,8 +59,30 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                 .flatMap(each -> each.skipReason().stream())
                 .distinct()
                 .toList();
+        var warnings = new ArrayList<>(skipReasons);
+        var usable = new LinkedHashMap<String, EtcdConnectionConfig>();
+        results.stream()
+                .filter(each -> each.skipReason().isEmpty())
+                .forEach(each -> usable.put(each.endpoint().url(), each.endpoint()));
+        var compared = MemberComparison.compare(
+                List.copyOf(usable.keySet()),
+                url -> dialer.dial(createDirectEndpoint(Objects.requireNonNull(usable.get(url)))));
+        var majority = compared.findMajority(compared.members().size());
+        if (compared.hasDiverged() && majority.isEmpty()) {
+            throw new NoSuitableMemberException(
+                    "the members have different data, and no majority agrees: "
+                            + String.join("; ", compared.describe()),
+                    "run `runbook doctor`. To back up one of these members anyway, specify only its endpoint");
+        }
+        if (compared.hasDiverged()) {
+            warnings.add("warning: the members have different data, so the backup comes from the majority: "
+                    + String.join("; ", compared.describe()) + ". Run `runbook doctor`");
+        }
+        compared.failures().forEach(reason -> warnings.add("warning: a member was not compared: " + reason));
         var chosen = results.stream()
                 .filter(each -> each.skipReason().isEmpty())
+                .filter(each ->
+                        majority.isEmpty() || majority.contains(each.endpoint().url()))
                 .min(Comparator.comparing(EndpointQueryResult::isLeader))
                 .orElseThrow(() -> new NoSuitableMemberException(
                         "no member can be backed up: " + String.join("; ", skipReasons), suggestRemedy(results)));
@@ -70,7 +96,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                 lookUpMemberName(chosen),
                 revision,
                 chosen.status().map(MemberStatusReport::databaseSize).orElse(0L),
-                skipReasons);
+                warnings);
     }
 
     /** Returns the connection details for reaching an etcd member directly, without an SSH tunnel. */

@@ -5,6 +5,7 @@ import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.client.EtcdMemberClient;
+import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.model.EtcdAlarms;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
@@ -102,57 +103,56 @@ public record MemberProbes(MemberConnector members) {
         }
     }
 
-    /** Checks that all members report the same cluster ID, the same leader and, where comparable, the same HashKV. */
+    /** Checks that all members report the same cluster ID and leader, and have the same data. */
     public ProbeResult checkMemberConsistency(List<EtcdConnectionConfig> endpoints)
             throws NodeUnreachableException, MemberUnreachableException {
-        return checkMemberConsistency(endpoints, Long.MAX_VALUE);
+        return checkMemberConsistency(endpoints, true, false);
     }
 
-    /**
-     * Checks that the etcd members report the same cluster ID, leader and HashKV. Skips HashKV if any database exceeds
-     * {@code maxHashedBytes}.
-     */
-    private ProbeResult checkMemberConsistency(List<EtcdConnectionConfig> endpoints, long maxHashedBytes)
+    private ProbeResult checkMemberConsistency(List<EtcdConnectionConfig> endpoints, boolean hashes, boolean isFinal)
             throws NodeUnreachableException, MemberUnreachableException {
-        var readers = new ArrayList<EtcdMemberClient>();
-        try {
-            var clusters = new ArrayList<String>();
-            var leaders = new ArrayList<String>();
-            long largest = 0;
-            for (var access : endpoints) {
-                var reader = members.open(access);
-                readers.add(reader);
+        var clusters = new ArrayList<String>();
+        var leaders = new ArrayList<String>();
+        for (var access : endpoints) {
+            try (var reader = members.open(access)) {
                 var status = reader.readStatus();
                 clusters.add(status.clusterId());
-                largest = Math.max(largest, status.databaseSize());
                 leaders.add(status.leaderId().orElse("none"));
             }
-            var found = new ArrayList<String>();
-            describeMismatch("cluster IDs", clusters).ifPresent(found::add);
-            describeMismatch("leaders", leaders).ifPresent(found::add);
-            if (leaders.contains("none")) {
-                found.add("at least one member has no leader");
-            }
-            if (!found.isEmpty()) {
-                return new ProbeResult.ProbeFailure(String.join(", ", found));
-            }
-            return largest > maxHashedBytes ? new ProbeResult.ProbeSuccess() : HashKvComparison.compare(readers);
-        } finally {
-            readers.forEach(EtcdMemberClient::close);
         }
+        var found = new ArrayList<String>();
+        describeMismatch("cluster IDs", clusters).ifPresent(found::add);
+        describeMismatch("leaders", leaders).ifPresent(found::add);
+        if (leaders.contains("none")) {
+            found.add("at least one member has no leader");
+        }
+        if (!found.isEmpty()) {
+            return new ProbeResult.ProbeFailure(String.join(", ", found));
+        }
+        var urls = endpoints.stream().map(EtcdConnectionConfig::url).toList();
+        var compared = hashes
+                ? MemberComparison.compare(urls, url -> members.open(endpoints.get(urls.indexOf(url))))
+                : MemberComparison.NONE;
+        if (compared.hasDiverged()) {
+            return new ProbeResult.ProbeFailure(
+                    "the members' KV hashes differ: " + String.join("; ", compared.describe())
+                            + ". Run `runbook doctor -i INVENTORY`",
+                    isFinal);
+        }
+        if (!compared.failures().isEmpty()) {
+            throw new MemberUnreachableException(String.join("; ", compared.failures()));
+        }
+        return new ProbeResult.ProbeSuccess();
     }
 
-    /**
-     * Compares the etcd members during a backup, skipping HashKV for large databases. A member that does not respond
-     * causes only a warning. The request is not retried, because the member keeps hashing after the client has timed
-     * out.
-     */
-    public ProbeResult compareMembers(List<EtcdConnectionConfig> endpoints) throws NodeUnreachableException {
+    /** Compares the members once. A member that does not respond causes only a warning. */
+    public ProbeResult compareMembers(ControlPlaneProbe.BestEffortConsistencyProbe probe)
+            throws NodeUnreachableException {
         try {
-            return checkMemberConsistency(endpoints, ControlPlaneProbe.BestEffortConsistencyProbe.MAX_HASHED_BYTES);
+            return checkMemberConsistency(probe.members(), probe.comparesHashes(), true);
         } catch (MemberUnreachableException e) {
             return new ProbeResult.ProbeSuccess(Optional.of("the members were not compared: " + e.getMessage()
-                    + "; compare them later with `etcdctl endpoint hashkv --cluster --command-timeout=10m`"));
+                    + "; compare them later with `runbook doctor -i INVENTORY`"));
         }
     }
 

@@ -36,7 +36,7 @@ record TunnelledProbeRunner(
                 case ControlPlaneProbe.QuorumSafetyProbe stop -> probes.checkMemberCanStop(stop);
                 case ControlPlaneProbe.ApiServerRedundancyProbe stop -> https.checkApiServerCanStop(stop);
                 case ControlPlaneProbe.MemberConsistencyProbe(var all) -> probes.checkMemberConsistency(all);
-                case ControlPlaneProbe.BestEffortConsistencyProbe(var all) -> probes.compareMembers(all);
+                case ControlPlaneProbe.BestEffortConsistencyProbe compared -> probes.compareMembers(compared);
                 case ControlPlaneProbe.AuthenticatedApiRequestProbe api ->
                     https.checkApiServerAcceptsRequests(api, deadline);
                 case ControlPlaneProbe.PeerPortOpenProbe peer -> toProbeResult(peers.checkPeerPort(peer, deadline));

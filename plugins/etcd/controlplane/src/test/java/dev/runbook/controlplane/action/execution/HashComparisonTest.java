@@ -1,6 +1,16 @@
 package dev.runbook.controlplane.action.execution;
 
+import com.google.protobuf.ByteString;
+import java.util.stream.IntStream;
+import java.time.Duration;
+import java.io.OutputStream;
+import dev.runbook.etcd.client.SnapshotProgressListener;
+import dev.runbook.etcd.client.DatabaseFile;
+import dev.runbook.etcd.client.SnapshotTransferResult;
+import dev.runbook.controlplane.client.MemberDialer;
+import dev.runbook.controlplane.action.ControlPlaneProbe;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.controlplane.client.EtcdMemberClient;
@@ -19,28 +29,23 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies that hash comparison detects real differences and never reports a mismatch due to compaction. */
 class HashComparisonTest {
-    private static final EtcdConnectionConfig ACCESS = new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty());
+    private static final List<EtcdConnectionConfig> ENDPOINTS = IntStream.range(0, 3).mapToObj(index -> new EtcdConnectionConfig("127.0.0.1", index + 1, Optional.empty())).toList();
 
-    /** A fake member whose revision increases by a fixed step with each status request. */
-    private record FakeMember(long step, HashSource hashSource, AtomicLong revision) implements EtcdMemberClient {
-        private interface HashSource {
-            HashKvResult compute(long revision) throws MemberUnreachableException;
-        }
+    /** An idle fake member with one key. */
+private record FakeMember(long revision, String value, HashSource hashSource) implements EtcdMemberClient {
+private interface HashSource {
+    HashKvResult compute(long revision) throws MemberUnreachableException;
+}
 
-        FakeMember(long step, HashSource hashSource) {
-            this(step, hashSource, new AtomicLong(9));
-        }
+@Override
+public MemberStatusReport readStatus() {
+    return new MemberStatusReport("a1", "c1", Optional.of("a1"), "3.5.16", revision, 2, 20, 8_000_000_000L, 1, false);
+}
 
-        @Override
-        public MemberStatusReport readStatus() {
-            return new MemberStatusReport(
-                    "a1", "c1", Optional.of("a1"), "3.5.16", revision.addAndGet(step), 2, 1, 1, 1, false);
-        }
-
-        @Override
-        public HashKvResult computeHashAt(long requestedRevision) throws MemberUnreachableException {
-            return hashSource.compute(requestedRevision);
-        }
+@Override
+public HashKvResult computeHashAt(long requestedRevision) throws MemberUnreachableException {
+    return hashSource.compute(requestedRevision);
+}
 
         @Override
         public List<EtcdMemberClient.MemberListEntry> listMembers() {
@@ -73,17 +78,17 @@ class HashComparisonTest {
         }
 
         @Override
-        public void visitValues(String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachableException {
-            throw new UnsupportedOperationException();
-        }
+        public void visitValues(String prefix, Consumer<KeyEntry> visitor) {
+visitor.accept(new KeyEntry(ByteString.copyFromUtf8("key"), ByteString.copyFromUtf8(value), 2, 2, 1, 0));
+}
 
         @Override
-        public long countKeys(long revision) {
+        public long countKeys(long at) {
             return 0;
         }
 
         @Override
-        public SortedMap<String, Long> countObjects(long revision) {
+        public SortedMap<String, Long> countObjects(long at) {
             return Collections.emptySortedMap();
         }
 
@@ -101,72 +106,79 @@ class HashComparisonTest {
         public void close() {}
     }
 
-    private static EtcdMemberClient idleMember(long hash, long compactRevision) {
-        return new FakeMember(0, revision -> new EtcdMemberClient.HashKvResult(hash, compactRevision, revision));
-    }
 
-    private static String compareHashes(EtcdMemberClient... members) throws Exception {
-        Iterator<EtcdMemberClient> next = List.of(members).iterator();
-        return switch (new MemberProbes(_ -> next.next()).checkMemberConsistency(List.of(ACCESS, ACCESS, ACCESS))) {
-            case ProbeResult.ProbeSuccess(var reservation) -> reservation.orElse("equal");
-            case ProbeResult.ProbeFailure(var found, var _, var _) -> found;
-        };
-    }
+private static EtcdMemberClient idleMember(long hash, long compactRevision, String value) {
+    return new FakeMember(9, value, revision -> new EtcdMemberClient.HashKvResult(hash, compactRevision, revision));
+}
 
-    /**
+private static EtcdMemberClient idleMember(long hash) {
+    return idleMember(hash, -1, "same");
+}
+
+private static ProbeResult compareBeforeBackup(EtcdMemberClient... members) throws Exception {
+    return new MemberProbes(access -> members[ENDPOINTS.indexOf(access)])
+            .compareMembers(new ControlPlaneProbe.BestEffortConsistencyProbe(ENDPOINTS, Optional.of(true)));
+}
+
+private static void assertDifferent(ProbeResult result) {
+    assertThat(result).isInstanceOfSatisfying(ProbeResult.ProbeFailure.class, failure -> assertThat(failure.observation()).contains("the members' KV hashes differ"));
+}
+
+/**
      * On etcd 3.5.5 and later, two members return the hash that they cached at the last compaction. The third member
      * has restarted and computes a new hash.
      */
-    @Test
-    void reportsNoMismatchForIdleClusterAfterCompactionAndRestart() throws Exception {
-        assertThat(compareHashes(idleMember(1, -1), idleMember(1, -1), idleMember(2, 9)))
-                .startsWith("cannot compare the members' KV hashes at revision 9")
-                .contains("-1, -1, 9");
-    }
+@Test
+void comparesKeysOfIdleClusterAfterCompactionAndRestart() throws Exception {
+    assertThat(compareBeforeBackup(idleMember(1), idleMember(1), idleMember(2, 9, "same"))).isEqualTo(new ProbeResult.ProbeSuccess());
+    assertDifferent(compareBeforeBackup(idleMember(1), idleMember(1), idleMember(2, 9, "other")));
+}
 
-    @Test
-    void comparesKvHashesOnlyAtSameCompactRevision() throws Exception {
-        assertThat(compareHashes(idleMember(1, -1), idleMember(3, -1), idleMember(2, 9)))
-                .contains("the members' KV hashes at revision 9 differ: 1, 3, 2");
-        assertThat(compareHashes(idleMember(1, 4), idleMember(1, 4), idleMember(1, 4)))
-                .isEqualTo("equal");
-    }
+@Test
+void comparesHashesOfLargeDatabases() throws Exception {
+    assertThat(compareBeforeBackup(idleMember(1), idleMember(1), idleMember(1))).isEqualTo(new ProbeResult.ProbeSuccess());
+    assertDifferent(compareBeforeBackup(idleMember(1), idleMember(2), idleMember(1)));
+}
 
-    /** After the next write to etcd, the KV hashes become comparable again, so the mismatch is reported. */
-    @Test
-    void retriesKvHashComparisonAtLaterRevisionIfCompactRevisionsDiffer() throws Exception {
-        assertThat(compareHashes(memberWithWrites(1, -1), memberWithWrites(1, -1), memberWithWrites(2, 9)))
-                .contains("differ: 11, 11, 12");
-    }
+@Test
+void detectsMemberThatHasAppliedSameEntriesButLacksRevisions() throws Exception {
+    var behind = new FakeMember(5, "same", revision -> new EtcdMemberClient.HashKvResult(1, -1, revision));
 
-    private static EtcdMemberClient memberWithWrites(long hash, long compactRevision) {
-        return new FakeMember(
-                1,
-                revision -> revision > 11
-                        ? new EtcdMemberClient.HashKvResult(10 + hash, 9, revision)
-                        : new EtcdMemberClient.HashKvResult(hash, compactRevision, revision));
-    }
+    assertDifferent(compareBeforeBackup(idleMember(1), behind, idleMember(1)));
+}
 
-    /** Regression test: after 1.5 GB of writes, HashKV requests timed out and caused the backup to fail. */
-    @Test
-    void failsBackupOnHashMismatchButNotOnTimeout() throws Exception {
-        assertThat(compareDuringBackup(idleMember(1, -1), timingOutMember(), idleMember(1, -1)))
-                .isInstanceOfSatisfying(
-                        ProbeResult.ProbeSuccess.class,
-                        holds -> assertThat(holds.warning().orElse("")).contains("did not respond within 110 s"));
-        assertThat(compareDuringBackup(idleMember(1, -1), idleMember(2, -1), idleMember(1, -1)))
-                .isInstanceOf(ProbeResult.ProbeFailure.class);
-    }
+/** Regression test: after 1.5 GB of writes, HashKV requests timed out and caused the backup to fail. */
+@Test
+void failsBackupOnHashMismatchButNotOnTimeout() throws Exception {
+    var slow = new FakeMember(9, "same", _ -> {
+        throw new MemberUnreachableException("etcd did not respond within 110 s", MemberUnreachableReason.TIMED_OUT);
+    });
 
-    private static ProbeResult compareDuringBackup(EtcdMemberClient... members) throws Exception {
-        Iterator<EtcdMemberClient> next = List.of(members).iterator();
-        return new MemberProbes(_ -> next.next()).compareMembers(List.of(ACCESS, ACCESS, ACCESS));
-    }
+    assertThat(compareBeforeBackup(idleMember(1), slow, idleMember(1)))
+            .isInstanceOfSatisfying(ProbeResult.ProbeSuccess.class, holds -> assertThat(holds.warning().orElse("")).contains("were not compared", "did not respond within 110 s"));
+    assertDifferent(compareBeforeBackup(idleMember(1), slow, idleMember(2)));
+}
 
-    private static EtcdMemberClient timingOutMember() {
-        return new FakeMember(0, _ -> {
-            throw new MemberUnreachableException(
-                    "etcd at 127.0.0.1:2379 did not respond within 110 s", MemberUnreachableReason.TIMED_OUT);
-        });
-    }
+@Test
+void selectsMemberOfMajorityForDirectBackupOrRefuses() throws Exception {
+    assertThat(selectForBackup(idleMember(2), idleMember(1), idleMember(1))).satisfies(chosen -> {
+        assertThat(chosen.access()).isEqualTo(ENDPOINTS.get(1));
+        assertThat(chosen.warnings()).singleElement().asString().contains("the members have different data");
+    });
+    assertThatThrownBy(() -> selectForBackup(idleMember(1), idleMember(2), idleMember(3))).hasMessageContaining("no majority agrees");
+}
+
+private static BackupEndpointSelector.SelectedMember selectForBackup(EtcdMemberClient... members) throws Exception {
+    return new BackupEndpointSelector(new MemberDialer() {
+        @Override
+        public EtcdMemberClient dial(MemberEndpoint endpoint) {
+            return members[endpoint.port() - 1];
+        }
+
+        @Override
+        public SnapshotTransferResult streamSnapshot(MemberEndpoint endpoint, DatabaseFile file, OutputStream target, Duration deadline, SnapshotProgressListener progress) {
+            throw new AssertionError("the selection must not take a snapshot");
+        }
+    }, Optional.empty()).selectMemberForBackup(ENDPOINTS);
+}
 }

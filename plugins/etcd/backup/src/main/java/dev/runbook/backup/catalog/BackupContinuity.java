@@ -1,0 +1,111 @@
+package dev.runbook.backup.catalog;
+
+import dev.runbook.backup.BackupCheckResult;
+import dev.runbook.backup.BackupManifest.Snapshot;
+import dev.runbook.backup.BackupName;
+import dev.runbook.etcd.copies.DataFingerprint;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Tracks the backups that no later backup continues, as after a start of etcd with empty directories. Each new backup
+ * compares its member with the previous backup and with those that are already tracked, and records the result in its
+ * manifest. The record therefore outlives the pruning of the backups in between.
+ *
+ * @param backups the backups of one cluster that have a readable manifest, newest first
+ */
+public record BackupContinuity(List<Backup> backups) {
+    public BackupContinuity {
+        backups = backups.stream()
+                .filter(backup -> !backup.futureDated() && findSnapshot(backup).isPresent())
+                .toList();
+    }
+
+    public static Optional<Snapshot> findSnapshot(Backup backup) {
+        return backup.snapshot()
+                .flatMap(BackupPart::parsedManifest)
+                .flatMap(manifest ->
+                        manifest.content() instanceof Snapshot snapshot ? Optional.of(snapshot) : Optional.empty());
+    }
+
+    static Optional<List<BackupName>> readRecord(Backup backup) {
+        return findSnapshot(backup)
+                .flatMap(Snapshot::lacksWritesOf)
+                .map(names -> names.stream()
+                        .flatMap(name -> BackupName.parse(name).stream())
+                        .toList());
+    }
+
+    private static DataFingerprint toFingerprint(Backup backup) {
+        return findSnapshot(backup).orElseThrow().fingerprint();
+    }
+
+    /** Returns the backups whose writes the newest backup may lack. Backups without a record are compared now. */
+    private List<BackupName> listUncontinued() {
+        var names = new ArrayList<BackupName>();
+        for (int index = 0; index < backups.size(); index++) {
+            var recorded = readRecord(backups.get(index));
+            if (recorded.isPresent()) {
+                names.addAll(recorded.get());
+                break;
+            }
+            if (index + 1 < backups.size()
+                    && hasLost(toFingerprint(backups.get(index)), toFingerprint(backups.get(index + 1)))) {
+                names.add(backups.get(index + 1).name());
+            }
+        }
+        return names;
+    }
+
+    /** Returns whether a later copy may lack writes of an earlier copy, without a restore that explains the loss. */
+    public static boolean hasLost(DataFingerprint later, DataFingerprint earlier) {
+        return later.mayLackWritesOf(earlier) && !later.isRestoreAfter(earlier);
+    }
+
+    /**
+     * Returns the record for a new backup. A restore does not release a backup that is already tracked, because the
+     * restore may have used a backup from after the loss.
+     *
+     * @param member returns the evidence from the member that is comparable with an earlier backup
+     */
+    public List<String> compareWithMember(Function<DataFingerprint, DataFingerprint> member) {
+        var tracked = listUncontinued();
+        return backups.stream()
+                .filter(backup -> {
+                    var earlier = toFingerprint(backup);
+                    return tracked.contains(backup.name())
+                            ? member.apply(earlier).mayLackWritesOf(earlier)
+                            : backup.equals(backups.getFirst()) && hasLost(member.apply(earlier), earlier);
+                })
+                .map(backup -> backup.name().baseName())
+                .toList();
+    }
+
+    /**
+     * Returns the backups that pruning must keep. If a tracked backup is damaged, or was never copied to this store, the
+     * last usable backup before it is kept too.
+     */
+    public Set<BackupName> listProtected() {
+        var kept = new HashSet<BackupName>();
+        for (var name : listUncontinued()) {
+            var earlier = backups.stream()
+                    .filter(backup ->
+                            backup.hasCompleteSnapshot() && BackupName.OLDEST_FIRST.compare(backup.name(), name) <= 0)
+                    .toList();
+            Stream.of(
+                            earlier.stream(),
+                            earlier.stream()
+                                    .filter(backup -> backup.lastCheck()
+                                            .map(BackupCheckResult::passed)
+                                            .orElse(true)))
+                    .forEach(candidates ->
+                            candidates.findFirst().map(Backup::name).ifPresent(kept::add));
+        }
+        return kept;
+    }
+}

@@ -1,0 +1,134 @@
+package dev.runbook.backup.catalog;
+
+import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import dev.runbook.controlplane.action.execution.EtcdEndpointSnapshotSource;
+import dev.runbook.controlplane.model.BackupTarget;
+import dev.runbook.backup.writer.DefaultBackupWriter;
+import dev.runbook.controlplane.client.JetcdMemberDialer;
+import dev.runbook.backup.BackupName;
+import dev.runbook.backup.BackupManifest;
+import dev.runbook.controlplane.model.EtcdConnectionConfig;
+import dev.runbook.controlplane.action.execution.BackupEndpointSelector;
+import dev.runbook.etcd.client.LocalEtcd;
+import dev.runbook.backup.store.directory.FileSystemBackupStore;
+import dev.runbook.backup.retention.RetentionInterval;
+import dev.runbook.backup.retention.RetentionPolicy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Backs up real members whose data is lost, and checks which backups are flagged and kept. */
+class BackupContinuityTest {
+    private static final RetentionPolicy LAST_ONE =
+            new RetentionPolicy(Map.of(RetentionInterval.LAST, 1), Optional.empty(), Optional.of(1L));
+
+    private final Path directory;
+    private final FileSystemBackupStore store;
+    private final String peerUrl = LocalEtcd.newPeerUrl();
+    private final List<LocalEtcd> started = new ArrayList<>();
+    private Instant time = Instant.now().minus(Duration.ofDays(1));
+
+    BackupContinuityTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
+        this.store = new FileSystemBackupStore(directory.resolve("prod"));
+    }
+
+    @AfterEach
+    void stopMembers() {
+        started.forEach(LocalEtcd::close);
+    }
+
+    /** Replaces the member by one that has the same IDs and no data. */
+    private LocalEtcd startEmpty() throws Exception {
+        stopMembers();
+        started.add(LocalEtcd.start(directory, "data" + started.size(), peerUrl, "token", "--heartbeat-interval=10", "--election-timeout=100"));
+        return started.getLast().awaitReady();
+    }
+
+    private static void put(LocalEtcd member, String keys, String value) throws Exception {
+        for (char key : keys.toCharArray()) {
+            member.etcdctl("put", "/" + key, value);
+        }
+    }
+
+    
+
+    private BackupManifest backUp(LocalEtcd member) throws Exception {
+        time = time.plusSeconds(3600);
+        var selector = new BackupEndpointSelector(new JetcdMemberDialer(), Optional.empty());
+        var chosen = selector.selectMemberForBackup(List.of(new EtcdConnectionConfig("127.0.0.1", member.clientPort, Optional.empty())));
+        var name = new BackupName("prod", time, chosen.revision()).baseName();
+        return new DefaultBackupWriter(_ -> store, Clock.systemUTC(), "test", "0").writeSnapshot(
+                new BackupTarget(store.url(), name, "db", List.of(), Optional.empty()),
+                new EtcdEndpointSnapshotSource(selector, chosen, Duration.ofMinutes(5), (_, _) -> {}));
+    }
+
+    /** Prunes the store with the strictest policy, and returns the remaining backups, newest first. */
+    private List<String> prune() throws IOException {
+        var pruner = new BackupPruner(BackupCatalog.read(store, Optional.empty(), Instant.now()).clusters().getFirst());
+        var kept = new ArrayList<String>();
+        for (var decision : pruner.decideWhichBackupsToKeep(LAST_ONE, Instant.now())) {
+            if (decision.kept()) {
+                kept.add(decision.backup().name().baseName());
+            } else {
+                pruner.deleteBackup(store, decision.backup());
+            }
+        }
+        return kept;
+    }
+
+    /** The first case is the state of milvus-io/milvus#36094. In the others, clients write past the old revision. */
+    @ParameterizedTest
+    @CsvSource({"'', false", "abcde, false", "abcde, true", "zzzzz, true"})
+    void keepsAndMentionsLastBackupBeforeLossOfData(String laterKeys, boolean compacts) throws Exception {
+        var first = startEmpty();
+        put(first, "a", "old");
+        backUp(first);
+        put(first, "bc", "old");
+        var good = backUp(first).backup();
+        var second = startEmpty();
+        put(second, laterKeys, "new");
+        if (compacts) {
+            second.etcdctl("compact", "6");
+        }
+
+        for (int round = 0; round < 2; round++) {
+            var later = backUp(second);
+
+            assertThat(DefaultBackupWriter.findWarning(later).orElseThrow()).contains(good);
+            assertThat(prune()).containsExactly(later.backup(), good);
+        }
+        var latest = new BackupLocation.BackupSelector.LatestBackupSelector(false);
+        assertThat(BackupFinder.findBackup(store, latest, Optional.empty(), Instant.now()).notes()).singleElement().asString().contains(good);
+    }
+
+    @Test
+    void prunesBackupThatClusterContinuesAfterCompaction() throws Exception {
+        var member = startEmpty();
+        put(member, "abzz", "old");
+        backUp(member);
+        put(member, "zz", "new");
+        member.etcdctl("del", "/b");
+        member.etcdctl("compact", "8");
+
+        var later = backUp(member);
+
+        assertThat(DefaultBackupWriter.findWarning(later)).isEmpty();
+        assertThat(prune()).containsExactly(later.backup());
+    }
+
+    
+}

@@ -1,0 +1,170 @@
+package dev.runbook.controlplane.client;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.etcd.copies.DataFingerprint;
+import dev.runbook.etcd.copies.DataFingerprint.KvHash;
+import dev.runbook.etcd.copies.DataFingerprint.LogPosition;
+import dev.runbook.etcd.copies.DataRelation;
+import dev.runbook.etcd.copies.SampledWrite;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.zip.CRC32C;
+
+/**
+ * The comparison of the data of running members.
+ *
+ * @param members the fingerprint of each member that was hashed, by name
+ * @param failures the reason why each other member was not compared
+ */
+public record MemberComparison(Map<String, DataFingerprint> members, List<String> failures) {
+    public static final MemberComparison NONE = new MemberComparison(Map.of(), List.of());
+
+    private static final int ATTEMPTS = 3;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    /** Stands for the compaction revision in a hash of the current keys, which no compaction affects. */
+    private static final long CURRENT_KEYS = -2;
+
+    /** Opens a client for a member. */
+    @FunctionalInterface
+    public interface Opener {
+        EtcdMemberClient open(String name) throws NodeUnreachableException, MemberUnreachableException;
+    }
+
+    /**
+     * Hashes the members at their highest common revision, whatever their size. They are hashed one at a time, because
+     * a member applies no writes meanwhile. A timeout is not retried, because the member keeps hashing.
+     */
+    public static MemberComparison compare(List<String> names, Opener opener) {
+        for (int attempt = 1; ; attempt++) {
+            // Right after a compaction, a member that has restarted reports another hash for the same data. In an idle
+            // cluster, that lasts until the next write, so the last attempt reads the keys instead.
+            var result = compareOnce(names, opener, attempt == ATTEMPTS);
+            var hashes = result.members.values().stream()
+                    .flatMap(member -> member.hash().stream())
+                    .toList();
+            if (attempt == ATTEMPTS
+                    || (hashes.stream().allMatch(hash -> hash.isComparableWith(hashes.getFirst()))
+                            && result.failures.stream().noneMatch(reason -> reason.contains("compacted")))) {
+                return result;
+            }
+            LockSupport.parkNanos(RETRY_DELAY.toNanos());
+        }
+    }
+
+    private static MemberComparison compareOnce(List<String> names, Opener opener, boolean readsKeys) {
+        var failures = new ArrayList<String>();
+        var statuses = new LinkedHashMap<String, EtcdMemberClient.MemberStatusReport>();
+        for (var name : names) {
+            try (var member = opener.open(name)) {
+                statuses.put(name, member.readStatus());
+            } catch (NodeUnreachableException | MemberUnreachableException e) {
+                failures.add(name + ": " + e.getMessage());
+            }
+        }
+        long common = statuses.values().stream()
+                .mapToLong(status -> status.revision())
+                .min()
+                .orElse(0);
+        var members = new LinkedHashMap<String, DataFingerprint>();
+        statuses.forEach((name, before) -> {
+            try (var member = opener.open(name)) {
+                var hash = statuses.size() == 1
+                        ? Optional.<KvHash>empty()
+                        : Optional.of(readsKeys ? hashCurrentKeys(member, common) : hashAt(member, common));
+                // The index and the revision belong together only if neither has changed in the meantime.
+                var after = member.readStatus();
+                var log = Optional.of(new LogPosition(0, after.raftAppliedIndex()))
+                        .filter(_ -> after.raftAppliedIndex() == before.raftAppliedIndex()
+                                && after.revision() == before.revision());
+                members.put(
+                        name,
+                        new DataFingerprint(
+                                after.clusterId(), after.revision(), after.revision(), log, hash, Optional.empty()));
+            } catch (NodeUnreachableException | MemberUnreachableException e) {
+                failures.add(name + ": " + e.getMessage());
+            }
+        });
+        return new MemberComparison(members, failures);
+    }
+
+    private static KvHash hashAt(EtcdMemberClient member, long revision) throws MemberUnreachableException {
+        var hash = member.computeHashAt(revision);
+        return new KvHash(hash.hashRevision(), hash.compactRevision(), hash.hash());
+    }
+
+    private static KvHash hashCurrentKeys(EtcdMemberClient member, long revision) throws MemberUnreachableException {
+        var checksum = new CRC32C();
+        member.visitValues("", entry -> {
+            checksum.update(ByteBuffer.allocate(Long.BYTES).putLong(0, entry.modRevision()));
+            checksum.update(entry.key().concat(entry.value()).toByteArray());
+        });
+        if (member.readStatus().revision() != revision) {
+            throw new MemberUnreachableException("the member is no longer at revision " + revision);
+        }
+        return new KvHash(revision, CURRENT_KEYS, checksum.getValue());
+    }
+
+    /**
+     * Returns the fingerprint of a running member, with the hash and the samples that are comparable with another copy.
+     * What the member cannot provide is left out, so that the relation of the two copies is unknown.
+     */
+    public static DataFingerprint readFingerprint(EtcdMemberClient member, DataFingerprint other)
+            throws MemberUnreachableException {
+        var status = member.readStatus();
+        var hash = Optional.<KvHash>empty();
+        var writes = Optional.<List<SampledWrite>>empty();
+        try {
+            writes = Optional.of(
+                    member.sampleWrites(Math.clamp(other.revision(), 1, status.revision()), other.listWrites()));
+            if (other.hash().isPresent()) {
+                hash = Optional.of(hashAt(member, other.hash().get().revision()));
+            }
+        } catch (MemberUnreachableException _) {
+            // Usually, the member has compacted the revision of the hash, and the samples decide.
+        }
+        var log = new LogPosition(status.raftTerm(), status.raftAppliedIndex());
+        return new DataFingerprint(
+                status.clusterId(), status.revision(), status.revision(), Optional.of(log), hash, writes);
+    }
+
+    public boolean hasDiverged() {
+        return members.keySet().stream().anyMatch(name -> listAgreeingWith(name).size() < members.size());
+    }
+
+    /** Returns the members that have the same data, if they are more than half of the given number of members. */
+    public List<String> findMajority(int total) {
+        return members.keySet().stream()
+                .map(this::listAgreeingWith)
+                .filter(group -> 2 * group.size() > total)
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private List<String> listAgreeingWith(String name) {
+        var own = Objects.requireNonNull(members.get(name));
+        return members.entrySet().stream()
+                .filter(other -> other.getKey().equals(name)
+                        || !List.of(DataRelation.DIVERGED, DataRelation.UNKNOWN)
+                                .contains(own.compareWith(other.getValue())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Describes the hash and the revision of each member, without final periods. */
+    public List<String> describe() {
+        return members.entrySet().stream()
+                .flatMap(member -> member.getValue().hash().stream()
+                        .map(hash -> member.getKey() + " is at revision "
+                                + member.getValue().revision() + " and has the KV hash " + hash.value()
+                                + " at revision " + hash.revision()))
+                .toList();
+    }
+}

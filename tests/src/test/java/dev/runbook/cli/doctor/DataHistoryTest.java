@@ -1,0 +1,100 @@
+package dev.runbook.cli.doctor;
+
+import java.util.SplittableRandom;
+import java.util.Random;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.TestCluster;
+import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.ResidentCli;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Follows the advice of {@code runbook doctor} after members were stopped, left behind or erased, and checks that no
+ * acknowledged write is lost silently. {@code -Dseed} and {@code -Dhistories} select the generated histories.
+ */
+@Tag("fleet")
+@ExtendWith(FleetGuard.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init")
+class DataHistoryTest {
+    private static final int EVENTS = 9;
+
+    private ControlPlane cluster;
+    private ResidentCli cli;
+
+    @BeforeAll
+    void startHosts(@TempDir Path directory) throws IOException {
+        cli = new ResidentCli(directory);
+        cluster = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3));
+    }
+
+    @AfterAll
+    void removeHosts() {
+        cli.close();
+        cluster.fleet().close();
+    }
+
+    static LongStream listSeeds() {
+        long first = Long.getLong("seed", 1);
+        return LongStream.range(first, first + Long.getLong("histories", 2));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("listSeeds")
+    void losesNoWriteSilently(long seed, @TempDir Path directory) throws IOException {
+        System.out.println("history with -Dseed=" + seed);
+        // Consecutive seeds would start with almost the same number.
+        var random = new Random(new SplittableRandom(seed).nextLong());
+        var history = new DataHistory(cluster, cli, directory);
+        history.write(1 + random.nextInt(4));
+        for (int event = 0; event < EVENTS; event++) {
+            history.applyEvent(random);
+        }
+        history.followAdviceAndCheckWrites();
+    }
+
+    /** The state of etcd-io/etcd#12227. */
+    @Test
+    void recoversStoppedMemberNextToEmptyCluster(@TempDir Path directory) throws IOException {
+        var history = new DataHistory(cluster, cli, directory);
+        history.write(3);
+        history.stop(2, false);
+        history.erase(0);
+        history.erase(1);
+        history.startErasedMembers();
+
+        assertThat(history.runOnCluster("plan", "rejoin", "-e", "member=etcd3").expect(ExitCode.PREFLIGHT).stderr())
+                .contains("[cluster-lacks-writes]")
+                .doesNotContain("systemctl start");
+        history.followAdviceAndCheckWrites();
+    }
+
+    /** The state of etcd-io/etcd#13766. */
+    @Test
+    void namesMemberWithOtherValuesAndTakesNoBackup(@TempDir Path directory) throws IOException {
+        var history = new DataHistory(cluster, cli, directory);
+        history.diverge(1);
+
+        var backup = history.runOnCluster("apply", "backup", "--yes", "-e", "to=file://" + history.store());
+
+        assertThat(backup.expect(ExitCode.ROLLED_BACK).toString()).contains("the members' KV hashes differ");
+        assertThat(directory.resolve("prod")).satisfiesAnyOf(store -> assertThat(store).doesNotExist(), store -> assertThat(store).isEmptyDirectory());
+        history.backUp();
+        assertThat(history.diagnose().causes()).singleElement().satisfies(cause -> assertThat(cause.hosts()).containsExactly("etcd2"));
+    }
+}
