@@ -60,8 +60,8 @@ final class BackupCreateCommand implements Callable<Integer> {
             required = true,
             split = ",",
             paramLabel = "URL",
-            description = "The client URL of an etcd member, such as https://10.0.0.11:2379. Specify all members,"
-                    + " so that their data is compared first.")
+            description = "The client URL of an etcd member, such as https://10.0.0.11:2379. Specify all members if"
+                    + " possible.")
     List<String> endpoints = new ArrayList<>();
 
     @Option(

@@ -16,20 +16,19 @@ import dev.runbook.doctor.diagnosis.Diagnosis;
 import dev.runbook.doctor.diagnosis.ShellCommandBuilder;
 import dev.runbook.doctor.evidence.Evidence;
 import dev.runbook.doctor.evidence.EvidenceCollector;
-import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.doctor.evidence.LocalRunRecords;
 import dev.runbook.doctor.evidence.ServiceEvidence;
 import dev.runbook.inventory.source.SudoPasswordAvailability;
 import dev.runbook.runner.LockOwnerName;
 import dev.runbook.runner.ProgressTracker;
 import dev.runbook.runner.UsageException;
+import dev.runbook.steps.shared.LatestBackup;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,13 +117,7 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
         var compared = backups.stream()
                 .map(backup -> backup.withCluster(reader.readFingerprint(backup.data())))
                 .toList();
-        var selected = compared.stream()
-                .filter(backup -> backup.isMissingFromCluster()
-                        || (backup.cluster().isEmpty()
-                                && backups.getFirst().data().hasNeverStoredKey()))
-                .max(Comparator.comparingLong(backup -> backup.data().revision()))
-                .or(() -> compared.stream().findFirst());
-        return evidence.withCopies(earlier.orElseGet(reader::compareMembers), selected);
+        return evidence.withCopies(earlier.orElseGet(reader::compareMembers), LatestBackup.select(compared));
     }
 
     /** A diagnosis with the latest evidence on which it rests. */

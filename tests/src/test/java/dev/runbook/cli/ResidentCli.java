@@ -63,8 +63,9 @@ public final class ResidentCli implements AutoCloseable {
             System.setErr(new PrintStream(err, true, UTF_8));
             var start = Instant.now();
             int code = Main.executeCommandLine(JsonMapper.shared().readValue(line, String[].class));
-            replies.println(JsonMapper.shared().writeValueAsString(
-                    new CliResult(code, out.toString(UTF_8), err.toString(UTF_8), Duration.between(start, Instant.now()))));
+            replies.println(JsonMapper.shared()
+                    .writeValueAsString(new CliResult(
+                            code, out.toString(UTF_8), err.toString(UTF_8), Duration.between(start, Instant.now()))));
         }
     }
 }

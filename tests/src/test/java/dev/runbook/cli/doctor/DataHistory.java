@@ -1,27 +1,27 @@
 package dev.runbook.cli.doctor;
 
-import java.util.concurrent.locks.LockSupport;
-import java.time.Duration;
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.Random;
-import java.util.Map;
-import java.util.Arrays;
-import java.util.ArrayList;
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.ResidentCli;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.fleet.LoginAccount;
-import dev.runbook.fleet.TestClusterNode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.ClusterShell;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.ResidentCli;
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.ParallelTasks;
+import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntPredicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -36,7 +36,8 @@ final class DataHistory {
     private static final String DATA = "/var/lib/etcd/default";
     private static final String ETCDCTL = "etcdctl --endpoints=https://127.0.0.1:2379 --cacert=/etc/etcd/pki/ca.crt"
             + " --cert=/etc/etcd/pki/peer.crt --key=/etc/etcd/pki/peer.key";
-    private static final String KILL = "systemctl kill -s KILL etcd; systemctl stop etcd; systemctl reset-failed etcd; true";
+    private static final String KILL =
+            "systemctl kill -s KILL etcd; systemctl stop etcd; systemctl reset-failed etcd; true";
     private static final String START = "systemctl start --no-block etcd";
     private static final String VALUE = "write-[0-9]*-end";
     private static final int ERASED = -1;
@@ -62,8 +63,10 @@ final class DataHistory {
         this.shell = new ClusterShell(directory, Map.of());
         this.store = directory.resolve("prod");
         this.nodes = cluster.fleet().nodes();
-        runOn(_ -> true, KILL + "; [ -e /root/etcd ] || cp /etc/default/etcd /root/etcd; rm -rf /var/lib/etcd/*"
-                + "; { cat /root/etcd; echo ETCD_ELECTION_TIMEOUT=500; } >/etc/default/etcd");
+        runOn(
+                _ -> true,
+                KILL + "; [ -e /root/etcd ] || cp /etc/default/etcd /root/etcd; rm -rf /var/lib/etcd/*"
+                        + "; { cat /root/etcd; echo ETCD_ELECTION_TIMEOUT=500; } >/etc/default/etcd");
         runOn(_ -> true, START);
         awaitMembers();
     }
@@ -77,7 +80,9 @@ final class DataHistory {
     }
 
     private List<String> runOn(IntPredicate members, String script) {
-        return ParallelTasks.mapInParallel(select(members), index -> nodes.get(index).exec(Duration.ofMinutes(3), script).requireSuccess(script));
+        return ParallelTasks.mapInParallel(
+                select(members),
+                index -> nodes.get(index).exec(Duration.ofMinutes(3), script).requireSuccess(script));
     }
 
     private boolean hasQuorum() {
@@ -116,9 +121,12 @@ final class DataHistory {
     void write(int count) {
         if (hasQuorum()) {
             log("write " + count);
-            var values = IntStream.range(0, count).mapToObj(offset -> "write-" + (acknowledged.size() + offset) + "-end").toList();
+            var values = IntStream.range(0, count)
+                    .mapToObj(offset -> "write-" + (acknowledged.size() + offset) + "-end")
+                    .toList();
             runOnRunningMember("key=$(" + ETCDCTL + " get --prefix /app/ --keys-only | grep -c .); for value in "
-                    + String.join(" ", values) + "; do key=$((key + 1)); until " + ETCDCTL + " put /app/$key $value; do sleep 0.2; done; done");
+                    + String.join(" ", values) + "; do key=$((key + 1)); until " + ETCDCTL
+                    + " put /app/$key $value; do sleep 0.2; done; done");
             acknowledged.addAll(values);
         }
     }
@@ -126,8 +134,8 @@ final class DataHistory {
     void compact() {
         if (hasQuorum()) {
             log("compact");
-            runOnRunningMember("until reply=$(" + ETCDCTL + " put /lease renewed -w fields); do sleep 0.2; done; " + ETCDCTL
-                    + " compact --physical $(echo \"$reply\" | sed -n 's/^.Revision. : //p') || true");
+            runOnRunningMember("until reply=$(" + ETCDCTL + " put /lease renewed -w fields); do sleep 0.2; done; "
+                    + ETCDCTL + " compact --physical $(echo \"$reply\" | sed -n 's/^.Revision. : //p') || true");
         }
     }
 
@@ -141,8 +149,10 @@ final class DataHistory {
     }
 
     private void start(int member) {
-        if (!running[member] && generations[member] != ERASED
-                && select(index -> running[index] && generations[index] != generations[member]).isEmpty()) {
+        if (!running[member]
+                && generations[member] != ERASED
+                && select(index -> running[index] && generations[index] != generations[member])
+                        .isEmpty()) {
             log("start " + nodes.get(member).name());
             runOn(index -> index == member, START);
             running[member] = true;
@@ -162,7 +172,8 @@ final class DataHistory {
         runOn(index -> running[index], KILL);
         Arrays.fill(running, false);
         var started = new ArrayList<>(select(index -> generations[index] == ERASED));
-        log("start without data: " + started.stream().map(index -> nodes.get(index).name()).toList());
+        log("start without data: "
+                + started.stream().map(index -> nodes.get(index).name()).toList());
         runOn(started::contains, START + "; until [ -d " + DATA + "/member/wal ]; do sleep 0.1; done");
         if (started.size() == 1) {
             int other = (started.getFirst() + 1) % nodes.size();
@@ -192,7 +203,8 @@ final class DataHistory {
 
     private CliResult run(List<String> arguments) throws IOException {
         var result = cli.run(arguments);
-        log(String.join(" ", arguments.subList(0, 2)) + ": exit status " + result.exitCode() + " after " + result.elapsed().toMillis() + " ms " + result.stderr().strip());
+        log(String.join(" ", arguments.subList(0, 2)) + ": exit status " + result.exitCode() + " after "
+                + result.elapsed().toMillis() + " ms " + result.stderr().strip());
         return result;
     }
 
@@ -214,24 +226,41 @@ final class DataHistory {
             var inventory = Path.of(options.get(options.indexOf("-i") + 1));
             // The names of backups have a resolution of one second.
             LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
-            run(List.of("backups", "create", store.toString(), "--allow-unencrypted",
-                    "--endpoints=" + select(index -> running[index]).stream().map(index -> "https://" + nodes.get(index).address() + ":2379").collect(Collectors.joining(",")),
-                    "--cacert=" + inventory.resolveSibling("etcd-ca.crt"),
-                    "--cert=" + inventory.resolveSibling("etcd-client.crt"),
-                    "--key=" + inventory.resolveSibling("etcd-client.key"))).expect(ExitCode.DONE);
+            run(List.of(
+                            "backups",
+                            "create",
+                            store.toString(),
+                            "--allow-unencrypted",
+                            "--endpoints="
+                                    + select(index -> running[index]).stream()
+                                            .map(index -> "https://"
+                                                    + nodes.get(index).address() + ":2379")
+                                            .collect(Collectors.joining(",")),
+                            "--cacert=" + inventory.resolveSibling("etcd-ca.crt"),
+                            "--cert=" + inventory.resolveSibling("etcd-client.crt"),
+                            "--key=" + inventory.resolveSibling("etcd-client.key")))
+                    .expect(ExitCode.DONE);
         }
     }
 
     void prune() throws IOException {
         if (Files.exists(store)) {
             var before = unite(searchBackups());
-            var result = run(List.of("backups", "prune", store.toString(), "--keep-last=1", "--yes")).expect(ExitCode.DONE);
-            assertThat(unite(searchBackups())).as("the writes in the backups after%n%s", result).isEqualTo(before);
+            var result = run(List.of("backups", "prune", store.toString(), "--keep-last=1", "--yes"))
+                    .expect(ExitCode.DONE);
+            assertThat(unite(searchBackups()))
+                    .as("the writes in the backups after%n%s", result)
+                    .isEqualTo(before);
         }
     }
 
     private Set<String> findWrites(String text) {
-        return Pattern.compile(VALUE).matcher(text).results().map(MatchResult::group).filter(acknowledged::contains).collect(Collectors.toCollection(TreeSet::new));
+        return Pattern.compile(VALUE)
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .filter(acknowledged::contains)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static Set<String> unite(List<Set<String>> copies) {
@@ -239,22 +268,29 @@ final class DataHistory {
     }
 
     private List<Set<String>> searchBackups() throws IOException {
-        return shell.run("for file in prod/*.db.zst; do [ ! -e $file ] || echo $(zstd -dc $file | grep -aoE '" + VALUE + "'); done")
-                .lines().map(this::findWrites).toList();
+        return shell.run("for file in prod/*.db.zst; do [ ! -e $file ] || echo $(zstd -dc $file | grep -aoE '" + VALUE
+                        + "'); done")
+                .lines()
+                .map(this::findWrites)
+                .toList();
     }
 
     /** Returns the writes in each backup, data directory and retained directory. Most of a WAL segment is unused. */
     private List<Set<String>> searchCopies() throws IOException {
         var copies = new ArrayList<>(searchBackups());
-        runOn(_ -> true, "for member in $(find /var/lib/etcd -name member); do echo $(head -qc 1M $member/snap/db $member/wal/*.wal | grep -aoE '" + VALUE + "'); done")
+        runOn(
+                        _ -> true,
+                        "for member in $(find /var/lib/etcd -name member); do echo $(head -qc 1M $member/snap/db $member/wal/*.wal | grep -aoE '"
+                                + VALUE + "'); done")
                 .forEach(output -> output.lines().map(this::findWrites).forEach(copies::add));
         return copies;
     }
 
     JsonDiagnosis diagnose() throws IOException {
-        return JsonDiagnosis.parse(Files.exists(store)
-                ? runOnCluster("doctor", "--json", "--duration=0s", "--backups=" + store)
-                : runOnCluster("doctor", "--json", "--duration=0s"));
+        return JsonDiagnosis.parse(
+                Files.exists(store)
+                        ? runOnCluster("doctor", "--json", "--duration=0s", "--backups=" + store)
+                        : runOnCluster("doctor", "--json", "--duration=0s"));
     }
 
     /** Follows the first advice until the cluster is healthy, and checks the result against the record. */
@@ -267,7 +303,9 @@ final class DataHistory {
             if (diagnosis.status().equals("healthy")) {
                 break;
             }
-            assertThat(round).as("the advice does not lead to a healthy cluster:%n%s", diagnosis).isLessThan(MAX_ADVICE);
+            assertThat(round)
+                    .as("the advice does not lead to a healthy cluster:%n%s", diagnosis)
+                    .isLessThan(MAX_ADVICE);
             var cause = diagnosis.causes().getFirst();
             var advice = cause.steps().getFirst();
             log(cause.hosts() + " " + cause.text() + "\n  cost: " + advice.cost());
@@ -280,22 +318,32 @@ final class DataHistory {
                 paste(command);
             }
         }
-        var stored = runOn(_ -> true, "until " + ETCDCTL + " get --prefix /app/; do sleep 0.2; done").stream().map(this::findWrites).distinct().toList();
+        var stored = runOn(_ -> true, "until " + ETCDCTL + " get --prefix /app/; do sleep 0.2; done").stream()
+                .map(this::findWrites)
+                .distinct()
+                .toList();
         assertThat(stored).as("the data of the members").hasSize(1);
         var lost = new TreeSet<>(held);
         lost.removeAll(stored.getFirst());
         log(held.size() + " writes were held, and " + lost.size() + " were given up");
         if (!lost.isEmpty()) {
-            assertThat(isLossStated).as("the advice has stated the loss of %s", lost).isTrue();
+            assertThat(isLossStated)
+                    .as("the advice has stated the loss of %s", lost)
+                    .isTrue();
             assertThat(unite(searchCopies())).as("the writes in all copies").containsAll(lost);
-            assertThat(copies).as("no single copy had every write, so the loss of %s was unavoidable", lost).doesNotContain(held);
+            assertThat(copies)
+                    .as("no single copy had every write, so the loss of %s was unavoidable", lost)
+                    .doesNotContain(held);
         }
     }
 
     private void paste(String command) throws IOException {
         log(command.replaceAll(" (-i|-o|--known-hosts) \\S+", ""));
         if (command.startsWith("runbook ")) {
-            run(shell.run("printf '%s\\n' " + command.substring("runbook ".length()) + " --yes").lines().toList()).expect(ExitCode.DONE);
+            run(shell.run("printf '%s\\n' " + command.substring("runbook ".length()) + " --yes")
+                            .lines()
+                            .toList())
+                    .expect(ExitCode.DONE);
         } else {
             shell.run("exec </dev/null; " + command);
         }

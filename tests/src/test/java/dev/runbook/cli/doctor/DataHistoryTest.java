@@ -1,17 +1,17 @@
 package dev.runbook.cli.doctor;
 
-import java.util.SplittableRandom;
-import java.util.Random;
-import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.fleet.DebianSuite;
-import dev.runbook.fleet.TestCluster;
-import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.ResidentCli;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.ResidentCli;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -78,7 +78,9 @@ class DataHistoryTest {
         history.erase(1);
         history.startErasedMembers();
 
-        assertThat(history.runOnCluster("plan", "rejoin", "-e", "member=etcd3").expect(ExitCode.PREFLIGHT).stderr())
+        assertThat(history.runOnCluster("plan", "rejoin", "-e", "member=etcd3")
+                        .expect(ExitCode.PREFLIGHT)
+                        .stderr())
                 .contains("[cluster-lacks-writes]")
                 .doesNotContain("systemctl start");
         history.followAdviceAndCheckWrites();
@@ -93,8 +95,13 @@ class DataHistoryTest {
         var backup = history.runOnCluster("apply", "backup", "--yes", "-e", "to=file://" + history.store());
 
         assertThat(backup.expect(ExitCode.ROLLED_BACK).toString()).contains("the members' KV hashes differ");
-        assertThat(directory.resolve("prod")).satisfiesAnyOf(store -> assertThat(store).doesNotExist(), store -> assertThat(store).isEmptyDirectory());
+        assertThat(directory.resolve("prod"))
+                .satisfiesAnyOf(
+                        store -> assertThat(store).doesNotExist(),
+                        store -> assertThat(store).isEmptyDirectory());
         history.backUp();
-        assertThat(history.diagnose().causes()).singleElement().satisfies(cause -> assertThat(cause.hosts()).containsExactly("etcd2"));
+        assertThat(history.diagnose().causes())
+                .singleElement()
+                .satisfies(cause -> assertThat(cause.hosts()).containsExactly("etcd2"));
     }
 }

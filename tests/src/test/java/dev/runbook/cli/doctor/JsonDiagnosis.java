@@ -42,10 +42,10 @@ record JsonDiagnosis(CliResult result, String status, List<RootCause> causes) {
         var arguments = new ArrayList<>(List.of("doctor", "--json", "--duration", "0s"));
         arguments.addAll(operator.cluster().connectionArguments(operator.login()));
         return parse(operator.program().run(arguments));
-}
+    }
 
-static JsonDiagnosis parse(CliResult result) {
-return new JsonDiagnosis(
+    static JsonDiagnosis parse(CliResult result) {
+        return new JsonDiagnosis(
                 result,
                 selectLines(result, "verdict")
                         .map(line -> line.required("status").asString())

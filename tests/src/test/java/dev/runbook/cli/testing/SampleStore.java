@@ -68,7 +68,9 @@ public record SampleStore(Path directory, Path identity, String recipient) {
                     List.of(new BackupManifest.Member("8e9e05c52164694d", "cp1", List.of("https://10.0.0.1:2380"))),
                     revision,
                     Optional.of(new BackupManifest.HashKv(hash.hash(), hash.compactRevision())),
-                    new TreeMap<>(Map.of("deployments", 1L, "secrets", 2L)), Optional.empty(), Optional.empty());
+                    new TreeMap<>(Map.of("deployments", 1L, "secrets", 2L)),
+                    Optional.empty(),
+                    Optional.empty());
             var manifest = new BackupManifest(
                     BackupManifest.FORMAT,
                     stem,

@@ -1,29 +1,28 @@
 package dev.runbook.backup.catalog;
 
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import dev.runbook.controlplane.action.execution.EtcdEndpointSnapshotSource;
-import dev.runbook.controlplane.model.BackupTarget;
-import dev.runbook.backup.writer.DefaultBackupWriter;
-import dev.runbook.controlplane.client.JetcdMemberDialer;
-import dev.runbook.backup.BackupName;
-import dev.runbook.backup.BackupManifest;
-import dev.runbook.controlplane.model.EtcdConnectionConfig;
-import dev.runbook.controlplane.action.execution.BackupEndpointSelector;
-import dev.runbook.etcd.client.LocalEtcd;
-import dev.runbook.backup.store.directory.FileSystemBackupStore;
-import dev.runbook.backup.retention.RetentionInterval;
-import dev.runbook.backup.retention.RetentionPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-
+import dev.runbook.backup.BackupManifest;
+import dev.runbook.backup.BackupName;
+import dev.runbook.backup.retention.RetentionInterval;
+import dev.runbook.backup.retention.RetentionPolicy;
+import dev.runbook.backup.store.directory.FileSystemBackupStore;
+import dev.runbook.backup.writer.DefaultBackupWriter;
+import dev.runbook.controlplane.action.execution.BackupEndpointSelector;
+import dev.runbook.controlplane.action.execution.EtcdEndpointSnapshotSource;
+import dev.runbook.controlplane.client.JetcdMemberDialer;
+import dev.runbook.controlplane.model.BackupTarget;
+import dev.runbook.controlplane.model.EtcdConnectionConfig;
+import dev.runbook.etcd.client.LocalEtcd;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +53,13 @@ class BackupContinuityTest {
     /** Replaces the member by one that has the same IDs and no data. */
     private LocalEtcd startEmpty() throws Exception {
         stopMembers();
-        started.add(LocalEtcd.start(directory, "data" + started.size(), peerUrl, "token", "--heartbeat-interval=10", "--election-timeout=100"));
+        started.add(LocalEtcd.start(
+                directory,
+                "data" + started.size(),
+                peerUrl,
+                "token",
+                "--heartbeat-interval=10",
+                "--election-timeout=100"));
         return started.getLast().awaitReady();
     }
 
@@ -64,21 +69,23 @@ class BackupContinuityTest {
         }
     }
 
-    
-
     private BackupManifest backUp(LocalEtcd member) throws Exception {
         time = time.plusSeconds(3600);
         var selector = new BackupEndpointSelector(new JetcdMemberDialer(), Optional.empty());
-        var chosen = selector.selectMemberForBackup(List.of(new EtcdConnectionConfig("127.0.0.1", member.clientPort, Optional.empty())));
+        var chosen = selector.selectMemberForBackup(
+                List.of(new EtcdConnectionConfig("127.0.0.1", member.clientPort, Optional.empty())));
         var name = new BackupName("prod", time, chosen.revision()).baseName();
-        return new DefaultBackupWriter(_ -> store, Clock.systemUTC(), "test", "0").writeSnapshot(
-                new BackupTarget(store.url(), name, "db", List.of(), Optional.empty()),
-                new EtcdEndpointSnapshotSource(selector, chosen, Duration.ofMinutes(5), (_, _) -> {}));
+        return new DefaultBackupWriter(_ -> store, Clock.systemUTC(), "test", "0")
+                .writeSnapshot(
+                        new BackupTarget(store.url(), name, "db", List.of(), Optional.empty()),
+                        new EtcdEndpointSnapshotSource(selector, chosen, Duration.ofMinutes(5), (_, _) -> {}));
     }
 
     /** Prunes the store with the strictest policy, and returns the remaining backups, newest first. */
     private List<String> prune() throws IOException {
-        var pruner = new BackupPruner(BackupCatalog.read(store, Optional.empty(), Instant.now()).clusters().getFirst());
+        var pruner = new BackupPruner(BackupCatalog.read(store, Optional.empty(), Instant.now())
+                .clusters()
+                .getFirst());
         var kept = new ArrayList<String>();
         for (var decision : pruner.decideWhichBackupsToKeep(LAST_ONE, Instant.now())) {
             if (decision.kept()) {
@@ -112,7 +119,11 @@ class BackupContinuityTest {
             assertThat(prune()).containsExactly(later.backup(), good);
         }
         var latest = new BackupLocation.BackupSelector.LatestBackupSelector(false);
-        assertThat(BackupFinder.findBackup(store, latest, Optional.empty(), Instant.now()).notes()).singleElement().asString().contains(good);
+        assertThat(BackupFinder.findBackup(store, latest, Optional.empty(), Instant.now())
+                        .notes())
+                .singleElement()
+                .asString()
+                .contains(good);
     }
 
     @Test
@@ -129,6 +140,4 @@ class BackupContinuityTest {
         assertThat(DefaultBackupWriter.findWarning(later)).isEmpty();
         assertThat(prune()).containsExactly(later.backup());
     }
-
-    
 }

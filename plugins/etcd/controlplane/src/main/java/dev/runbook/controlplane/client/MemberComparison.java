@@ -50,9 +50,10 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
             var hashes = result.members.values().stream()
                     .flatMap(member -> member.hash().stream())
                     .toList();
-            if (attempt == ATTEMPTS
-                    || (hashes.stream().allMatch(hash -> hash.isComparableWith(hashes.getFirst()))
-                            && result.failures.stream().noneMatch(reason -> reason.contains("compacted")))) {
+            boolean isComparable = hashes.stream().allMatch(hash -> hash.isComparableWith(hashes.getFirst()))
+                    && result.failures.stream().noneMatch(reason -> reason.contains("compacted"));
+            // A difference must persist, because the leader can apply an entry later than a follower does.
+            if (attempt == ATTEMPTS || (isComparable && (attempt > 1 || !result.hasDiverged()))) {
                 return result;
             }
             LockSupport.parkNanos(RETRY_DELAY.toNanos());
@@ -73,6 +74,12 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
                 .mapToLong(status -> status.revision())
                 .min()
                 .orElse(0);
+        // A follower that is beyond its leader has kept the log of an earlier cluster with the same IDs.
+        long leaderIndex = statuses.values().stream()
+                .filter(status -> status.leaderId().equals(Optional.of(status.memberId())))
+                .mapToLong(status -> status.raftAppliedIndex())
+                .max()
+                .orElse(Long.MAX_VALUE);
         var members = new LinkedHashMap<String, DataFingerprint>();
         statuses.forEach((name, before) -> {
             try (var member = opener.open(name)) {
@@ -81,7 +88,7 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
                         : Optional.of(readsKeys ? hashCurrentKeys(member, common) : hashAt(member, common));
                 // The index and the revision belong together only if neither has changed in the meantime.
                 var after = member.readStatus();
-                var log = Optional.of(new LogPosition(0, after.raftAppliedIndex()))
+                var log = Optional.of(new LogPosition(0, Math.min(after.raftAppliedIndex(), leaderIndex)))
                         .filter(_ -> after.raftAppliedIndex() == before.raftAppliedIndex()
                                 && after.revision() == before.revision());
                 members.put(
@@ -146,6 +153,17 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
                 .filter(group -> 2 * group.size() > total)
                 .findFirst()
                 .orElse(List.of());
+    }
+
+    /** Returns whether a member has a higher revision than another member although neither was applying writes. */
+    public boolean isAhead(String name, String otherName) {
+        var own = members.get(name);
+        var other = members.get(otherName);
+        return own != null
+                && other != null
+                && own.log().isPresent()
+                && other.log().isPresent()
+                && own.revision() > other.revision();
     }
 
     private List<String> listAgreeingWith(String name) {

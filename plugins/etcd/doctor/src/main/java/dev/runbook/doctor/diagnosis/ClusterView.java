@@ -436,9 +436,7 @@ final class ClusterView {
                 .mapToLong(copy -> copy.data().fingerprint().highestRevision())
                 .max()
                 .orElse(0);
-        return evidence.backup()
-                        .filter(backup -> backup.data().revision() > reach)
-                        .isPresent()
+        return evidence.backup().filter(backup -> backup.revision() > reach).isPresent()
                 || status().filter(status -> status.revision() > reach).isPresent()
                 || etcdHosts().stream()
                         .flatMap(host -> findRecoverableData(host).stream())

@@ -190,7 +190,7 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 "the members restart one at a time; old revisions are discarded, but no key is lost");
     }
 
-    /** Blames a member by its hash, because a corrupt leader can name a healthy member in the alarm. */
+    /** Blames a member by its hash if possible, because a corrupt leader can name a healthy member in the alarm. */
     private Cause describeCorruption(List<String> alarms, MemberComparison members) {
         var kind = alarms.isEmpty() ? CauseKind.MEMBER_DATA_DIFFERS : CauseKind.CORRUPT_ALARM;
         var evidence = new ArrayList<>(members.describe());
@@ -199,13 +199,16 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
         }
         var majority = cluster.listAgreeingMajority();
         var blamed = cluster.etcdHosts().stream()
-                .filter(host -> !majority.isEmpty() && !majority.contains(host.host()))
-                .filter(host -> members.members().containsKey(host.host())
-                        || cluster.findEntry(host)
-                                .filter(entry -> alarms.contains("CORRUPT " + entry.id()))
+                .filter(host -> members.hasDiverged()
+                        ? members.members().containsKey(host.host()) && !majority.contains(host.host())
+                        : cluster.findEntry(host)
+                                .filter(entry -> alarms.equals(List.of("CORRUPT " + entry.id())))
                                 .isPresent())
                 .findFirst();
-        if (blamed.isEmpty()) {
+        var others = majority.stream()
+                .filter(host -> !blamed.map(HostFacts::host).equals(Optional.of(host)))
+                .toList();
+        if (blamed.isEmpty() || others.size() < cluster.quorumSize()) {
             return Cause.inCluster(
                     kind,
                     "the members have different data, and it is unknown which member is right",
@@ -220,17 +223,21 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 commands.formatApply("remove-member", member),
                 commands.formatApply("rejoin", member, "allow=" + DataConflict.CODE)));
         if (!alarms.isEmpty()) {
-            sequence.add(1, commands.formatEtcdctl(cluster.facts().of(majority.getFirst()), "alarm", "disarm"));
+            sequence.add(1, commands.formatEtcdctl(cluster.facts().of(others.getFirst()), "alarm", "disarm"));
         }
-        return Cause.onHost(
-                kind,
-                blamed.get(),
-                "the member's data differs from the data of the other members",
-                evidence,
-                new NextStep(
-                                "Remove the member and rejoin it, which copies the data from the others.",
-                                sequence,
-                                "keys that only this member has are lost, but its old files are kept")
-                        .withDataLoss(List.of(new PremiseBuilder(cluster).buildOthersAreRight(blamed.get()))));
+        var premises = List.of(PremiseBuilder.buildDifferentData(blamed.get(), members.hasDiverged()));
+        var steps = new ArrayList<>(List.of(new NextStep(
+                "To keep the data of the other members, remove this member and rejoin it.",
+                sequence,
+                "keys that only this member has are lost, but its old files are kept",
+                premises)));
+        // A majority that has started without data agrees too.
+        if (members.isAhead(blamed.get().host(), others.getFirst())) {
+            steps.addFirst(new MemberStateChecks(cluster, commands, blamed.get())
+                    .buildKeepDataStep()
+                    .withDataLoss(premises));
+        }
+        var summary = "the member's data differs from the data of the other members";
+        return Cause.onHost(kind, blamed.get(), summary, evidence, steps.toArray(NextStep[]::new));
     }
 }

@@ -201,7 +201,16 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                         "If the member was removed on purpose, remove the host from the inventory."));
     }
 
-    String formatBackupName() {
+    /** Builds the step that gives every host the data of this running member. */
+    NextStep buildKeepDataStep() {
+        return new NextStep(
+                "To keep the data of " + host.host() + ", restore that data on every host.",
+                List.of(formatBackupCommand(), commands.formatApply("restore", "snapshot=" + formatBackupName())),
+                "the API is unavailable during the restore; writes that only the other hosts have accepted are lost,"
+                        + " but their old files are kept");
+    }
+
+    private String formatBackupName() {
         return host.host() + "-r" + host.memberStatus().orElseThrow().revision() + ".db";
     }
 

@@ -96,13 +96,14 @@ record PremiseBuilder(ClusterView cluster) {
                 .supportIf(!cluster.hasQuorum(), PEERS, "the files of other members do not show them");
     }
 
-    /** States that the members other than the given one have the right data. */
-    Premise buildOthersAreRight(HostFacts blamed) {
-        return Premise.of("the members other than " + blamed.host() + " have the right data")
-                .supportIf(
-                        !cluster.listAgreeingMajority().contains(blamed.host()),
+    /** States that a member differs from the other members, which must form a majority with equal hashes. */
+    static Premise buildDifferentData(HostFacts blamed, boolean hasOtherHash) {
+        return new Premise(
+                "the data on " + blamed.host() + " differs from that of the others",
+                Map.of(
                         MEMBER,
-                        "the member does not report their hash")
-                .supportIf(!cluster.listAgreeingMajority().isEmpty(), PEERS, "they form a majority with equal hashes");
+                        hasOtherHash ? "the member reports another hash" : "the alarm names no other member",
+                        PEERS,
+                        "they form a majority with equal hashes"));
     }
 }

@@ -6,11 +6,11 @@ import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.doctor.diagnosis.ClusterView.MemberDataState;
 import dev.runbook.doctor.evidence.ComponentState;
-import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.etcd.copies.DataFingerprint;
 import dev.runbook.etcd.copies.DataFingerprint.LogPosition;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.DataConflict;
+import dev.runbook.steps.shared.LatestBackup;
 import dev.runbook.steps.shared.LiveEtcdCluster;
 import dev.runbook.steps.shared.MemberDiagnostics;
 import dev.runbook.steps.shared.RecoverySource;
@@ -28,6 +28,9 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     private static final String RESTORE_DOWNTIME = "the API stays unavailable until the restore ends";
 
     private static final String SHORT_DOWNTIME = "the API is unavailable during the restore";
+    private static final String RELEASE_BACKUP =
+            "If the cluster has the right data, take a new backup, and then name the old"
+                    + " backup in `runbook backups prune --delete`.";
 
     /** Orders logs as a Raft election does. A longer log from an earlier term may lack acknowledged writes. */
     private static final Comparator<HostFacts> BY_LOG = Comparator.comparing(
@@ -178,8 +181,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         copy.host() + ": the copy in " + copy.data().folder() + " is at " + copy.describeRevision()));
         cluster.evidence()
                 .backup()
-                .ifPresent(backup -> lines.add(
-                        "The latest backup is at revision " + backup.data().revision() + "."));
+                .ifPresent(backup -> lines.add("The latest backup is at revision " + backup.revision() + "."));
         return lines;
     }
 
@@ -229,7 +231,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     /** Returns a step for the survivors, for the newest copy and for the backup, with the newest data first. */
     private List<NextStep> buildRecoverySteps(List<HostFacts> survivors, List<HostFacts> intact) {
         var directories = RecoverySource.listDirectories(cluster.facts());
-        var backup = cluster.evidence().backup().filter(found -> survivors.isEmpty() || isOfThisCluster(found));
+        var backup = cluster.evidence().backup().filter(found -> survivors.isEmpty() || found.isOf(cluster.facts()));
         var known = new ArrayList<RecoverySource>(directories);
         backup.ifPresent(found -> known.add(found.toSource()));
         var survivor = RecoverySource.findNewest((intact.isEmpty() ? survivors : intact)
@@ -239,11 +241,11 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         survivor.ifPresent(found -> options.put(found, buildRestoreFromSurvivorStep(survivors, intact)));
         var copies =
                 directories.stream().filter(directory -> !directory.ownData()).toList();
-        selectNewest(copies, known)
+        RecoverySource.selectNewest(copies, known)
                 .filter(copy -> survivor.map(copy::isNewerThan).orElse(true))
                 .ifPresent(copy -> options.put(copy, buildRestoreFromCopyStep(copy, directories)));
-        backup.filter(found -> survivor.map(own -> found.data().revision() > own.revision())
-                        .orElse(true))
+        backup.filter(found ->
+                        survivor.map(own -> found.revision() > own.revision()).orElse(true))
                 .ifPresent(found -> options.put(found.toSource(), buildRestoreFromBackupStep(found, survivor)));
 
         var steps = new ArrayList<NextStep>();
@@ -260,8 +262,8 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
             steps.add(buildRestoreFromSurvivorStep(survivors, intact));
         }
         while (!options.isEmpty()) {
-            steps.add(options.remove(
-                    selectNewest(List.copyOf(options.keySet()), known).orElseThrow()));
+            steps.add(options.remove(RecoverySource.selectNewest(List.copyOf(options.keySet()), known)
+                    .orElseThrow()));
         }
         if (survivors.isEmpty() && backup.isEmpty()) {
             steps.add(NextStep.createInspectionStep(
@@ -298,24 +300,11 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                                 DataFingerprint.ofRevision(status.clusterId(), status.revision()), Optional.empty())));
     }
 
-    /** Returns the newest source. Data that a restore has replaced is selected only if there is no other data. */
-    private static <S extends RecoverySource> Optional<S> selectNewest(List<S> sources, List<RecoverySource> known) {
-        return RecoverySource.findNewest(sources.stream()
-                        .filter(source -> !source.isReplacedByRestore(known))
-                        .toList())
-                .or(() -> RecoverySource.findNewest(sources));
-    }
-
-    private boolean isOfThisCluster(LatestBackup backup) {
-        return cluster.facts().members().stream()
-                .anyMatch(member -> !Collections.disjoint(member.peerUrls(), backup.peerUrls()));
-    }
-
     private NextStep buildRestoreFromBackupStep(LatestBackup backup, Optional<RecoverySource> survivor) {
         var description = survivor.map(own -> backup.toSource().isNewerThan(own)
                         ? "Restore the latest backup, which has a higher revision than the surviving data."
-                        : "Restore the latest backup if the salvaged snapshot has a revision below "
-                                + backup.data().revision() + ".")
+                        : "Restore the latest backup if the salvaged snapshot has a revision below " + backup.revision()
+                                + ".")
                 .orElse("Restore the latest backup.");
         return buildRestoreStep(description, backup, RESTORE_DOWNTIME);
     }
@@ -405,7 +394,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var conflict = DataConflict.find(cluster.facts(), cluster.hasQuorum());
         var backup = cluster.evidence()
                 .backup()
-                .filter(this::isOfThisCluster)
+                .filter(found -> found.isOf(cluster.facts()))
                 .filter(found -> cluster.hasQuorum() ? found.isMissingFromCluster() : conflict.isPresent())
                 // The missing data may be on an unmounted disk or in another directory, which is reported instead.
                 .filter(_ -> cluster.etcdHosts().stream()
@@ -415,31 +404,18 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var evidence = new ArrayList<String>();
         conflict.ifPresent(found -> {
             evidence.add(found.describe() + ". Do not start that member, because the others would overwrite its data.");
-            steps.addAll(justify(
-                    buildConflictSteps(found),
-                    List.of(new PremiseBuilder(cluster).buildLackingWrites(found.directory()))));
+            steps.addAll(buildConflictSteps(found));
         });
         boolean isCertain = conflict.isPresent()
                 || backup.filter(LatestBackup::isCertainlyMissing).isPresent();
         backup.ifPresent(found -> {
-            evidence.add("The backup " + found.location() + " is at revision "
-                    + found.data().revision()
-                    + cluster.status()
-                            .map(status -> ", and the cluster is at revision " + status.revision())
-                            .orElse("") + ".");
+            evidence.add(found.describe());
             boolean isFirst = conflict.map(other -> found.toSource().isNewerThan(other.directory()))
                     .orElse(true);
-            steps.add(
-                    isFirst ? 0 : steps.size(),
-                    buildRestoreStep(
-                                    "To go back to the backup, restore it. The plan shows what changes.",
-                                    found,
-                                    SHORT_DOWNTIME)
-                            .withDataLoss(List.of(new PremiseBuilder(cluster).buildLackingWrites(found.toSource()))));
-            steps.add(
-                    isCertain ? steps.size() : 0,
-                    NextStep.createManualStep(
-                            "If the cluster has the right data, take a new backup, and then name the old backup in `runbook backups prune --delete`."));
+            var restore = buildRestoreStep("To keep the data of the backup, restore it.", found, SHORT_DOWNTIME);
+            var premise = new PremiseBuilder(cluster).buildLackingWrites(found.toSource());
+            steps.add(isFirst ? 0 : steps.size(), restore.withDataLoss(List.of(premise)));
+            steps.add(isCertain ? steps.size() : 0, NextStep.createManualStep(RELEASE_BACKUP));
         });
         var summary = "the cluster may lack writes that "
                 + conflict.map(found -> found.directory().host()).orElse("a backup") + " has";
@@ -455,24 +431,22 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     private List<NextStep> buildConflictSteps(DataConflict conflict) {
         var copy = conflict.directory();
-        var steps = new ArrayList<>(List.of(new NextStep(
+        var premises = List.of(new PremiseBuilder(cluster).buildLackingWrites(copy));
+        var restore = new NextStep(
                 "To keep the data of " + copy.host() + ", restore that data on every host.",
                 List.of(commands.formatApply(
                         "restore-lost-quorum", copy.listInputs().toArray(String[]::new))),
-                SHORT_DOWNTIME + "; writes that never reached " + copy.host()
-                        + " are lost, but the old files are kept")));
-        if (cluster.hasQuorum() && copy.ownData()) {
-            steps.add(
-                    conflict.favorsOthers() ? 0 : 1,
-                    new NextStep(
-                                    "To keep the data of the running members, rejoin " + copy.host()
-                                            + ". The salvage runbook can still read its old files.",
-                                    List.of(commands.formatApply(
-                                            "rejoin", "member=" + copy.host(), "allow=" + DataConflict.CODE)),
-                                    "writes that only " + copy.host() + " has are lost, but its old files are kept")
-                            .withDataLoss(List.of(new PremiseBuilder(cluster).buildLackingWrites(copy))));
+                SHORT_DOWNTIME + "; writes that never reached " + copy.host() + " are lost, but the old files are kept",
+                premises);
+        var rejoin = new NextStep(
+                "To keep the data of the running members, rejoin " + copy.host() + ".",
+                List.of(commands.formatApply("rejoin", "member=" + copy.host(), "allow=" + DataConflict.CODE)),
+                "writes that only " + copy.host() + " has are lost, but the salvage runbook can read its old files",
+                premises);
+        if (!cluster.hasQuorum() || !copy.ownData()) {
+            return List.of(restore);
         }
-        return steps;
+        return conflict.favorsOthers() ? List.of(rejoin, restore) : List.of(restore, rejoin);
     }
 
     /**
@@ -512,14 +486,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                                 + (removedPeers
                                         ? ""
                                         : " To keep the data of the other hosts, continue with the next" + " cause.")),
-                new NextStep(
-                        "To keep the data of " + leader.host() + ", restore that data on every host.",
-                        List.of(
-                                member.formatBackupCommand(),
-                                commands.formatApply("restore", "snapshot=" + member.formatBackupName())),
-                        SHORT_DOWNTIME
-                                + "; writes that only the other hosts have accepted are lost, but their old"
-                                + " files are kept")));
+                member.buildKeepDataStep()));
         if (removedPeers) {
             var other = newestOther.orElseThrow();
             evidence.add("The other members stop because " + leader.host()

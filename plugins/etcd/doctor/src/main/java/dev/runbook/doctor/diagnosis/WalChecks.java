@@ -1,8 +1,8 @@
 package dev.runbook.doctor.diagnosis;
 
 import dev.runbook.cluster.facts.WalReach;
-import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.etcd.history.LogClock;
+import dev.runbook.steps.shared.LatestBackup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

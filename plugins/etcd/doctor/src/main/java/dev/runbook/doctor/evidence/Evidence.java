@@ -6,6 +6,7 @@ import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.facts.CertificateFile;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
+import dev.runbook.steps.shared.LatestBackup;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;

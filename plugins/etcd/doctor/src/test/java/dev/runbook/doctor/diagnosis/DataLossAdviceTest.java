@@ -93,16 +93,16 @@ class DataLossAdviceTest {
     void withholdsAdviceThatOnlyOneSourceSupports() {
         var diagnosis = hideFilesOfRunningMajority().diagnose();
 
-assertThat(listLosingSteps(diagnosis)).isEmpty();
-assertThat(diagnosis.causes().getFirst().summary()).startsWith("unconfirmed: ");
-}
+        assertThat(listLosingSteps(diagnosis)).isEmpty();
+        assertThat(diagnosis.causes().getFirst().summary()).startsWith("unconfirmed: ");
+    }
 
-@Test
-void blamesNoMemberUnlessMajorityAgrees() {
-var diagnosis = raiseCorruptAlarm().setHash("cp3", 8).diagnose();
+    @Test
+    void blamesNoMemberUnlessMajorityAgrees() {
+        var diagnosis = raiseCorruptAlarm().setHash("cp3", 8).diagnose();
 
-assertThat(listLosingSteps(diagnosis)).isEmpty();
-assertThat(diagnosis.causes().getFirst().summary()).endsWith("it is unknown which member is right");
+        assertThat(listLosingSteps(diagnosis)).isEmpty();
+        assertThat(diagnosis.causes().getFirst().summary()).endsWith("it is unknown which member is right");
     }
 
     @Test

@@ -310,7 +310,10 @@ class DiagnoserTest {
 
     @Test
     void suggestsRecoveringOfflineMembersFirstWhenClusterHasLessDataThanBackup() {
-        var cluster = stacked(5).stopMember("cp4").setHistory("cp4", 2, "abc", Optional.of("")).powerOff("cp5");
+        var cluster = stacked(5)
+                .stopMember("cp4")
+                .setHistory("cp4", 2, "abc", Optional.of(""))
+                .powerOff("cp5");
 
         assertCauses(cluster.setStatus("revision", 1L).addBackup(3), ClusterStatus.DEGRADED, """
             the cluster may lack writes that cp4 has
@@ -322,22 +325,49 @@ class DiagnoserTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"abcd, systemctl start", "'', restore-lost-quorum", "ab, restore-lost-quorum", "wxyz, restore-lost-quorum", "abxy, apply rejoin", "...., apply rejoin"})
+    @CsvSource({
+        "abcd, systemctl start",
+        "'', restore-lost-quorum",
+        "ab, restore-lost-quorum",
+        "wxyz, restore-lost-quorum",
+        "abxy, apply rejoin",
+        "...., apply rejoin"
+    })
     void startsStoppedMemberOnlyIfClusterContinuesItsData(String clusterHistory, String advice) {
         var cluster = external().stopMember("etcd3").setHistory("etcd3", 2, "abc", Optional.of(clusterHistory));
 
-        assertThat(cluster.diagnose().causes()).singleElement().satisfies(cause -> assertThat(cause.steps().getFirst().commands().getFirst()).contains(advice));
+        assertThat(cluster.diagnose().causes())
+                .singleElement()
+                .satisfies(
+                        cause -> assertThat(cause.steps().getFirst().commands().getFirst())
+                                .contains(advice));
     }
 
     @ParameterizedTest
-    @CsvSource({"1, ab, abc, systemctl start", "3, '', '', survivor=etcd3", "1, '', '', survivor=etcd3", "1, x, abc, restore-lost-quorum"})
+    @CsvSource({
+        "1, ab, abc, systemctl start",
+        "3, '', '', survivor=etcd3",
+        "1, '', '', survivor=etcd3",
+        "1, x, abc, restore-lost-quorum"
+    })
     void startsStoppedClusterOnlyIfMembersHaveOneHistory(long term, String first, String second, String advice) {
-        var cluster = external().stopMember("etcd1").stopMember("etcd2").stopMember("etcd3")
+        var cluster = external()
+                .stopMember("etcd1")
+                .stopMember("etcd2")
+                .stopMember("etcd3")
                 .setHistory("etcd1", term, first, Optional.empty())
                 .setHistory("etcd2", second.isEmpty() ? term : 2, second, Optional.empty())
                 .setHistory("etcd3", 2, "abc", Optional.empty());
 
         assertThat(findFirstStep(cluster).commands().getFirst()).contains(advice);
+    }
+
+    @Test
+    void keepsDataOfMemberThatFollowsEmptyMajority() {
+        var cluster = stacked().setHash("cp1", 7, 1).setHash("cp2", 7, 1).setHash("cp3", 7, 500);
+
+        assertThat(findFirstStep(cluster).commands().getLast())
+                .endsWith("apply restore -i prod.yml -e snapshot=cp3-r500.db");
     }
 
     @Test
@@ -347,7 +377,8 @@ class DiagnoserTest {
               runbook apply remove-member -i prod.yml -e member=cp2
               runbook apply rejoin -i prod.yml -e member=cp2 -e allow=cluster-lacks-writes
             """);
-        assertCauses(stacked().failHash("cp2"), ClusterStatus.AT_RISK, "warning: the members' data could not be compared");
+        assertCauses(
+                stacked().failHash("cp2"), ClusterStatus.AT_RISK, "warning: the members' data could not be compared");
     }
 
     @Test
@@ -358,7 +389,10 @@ class DiagnoserTest {
         assertThat(findFirstStep(stacked()
                                 .setHash("cp1", 7)
                                 .setHash("cp3", 7)
-                                .setStatus("alarms", List.of("CORRUPT a2"))).commands().getFirst()).endsWith("remove-member -i prod.yml -e member=cp2");
+                                .setStatus("alarms", List.of("CORRUPT a2")))
+                        .commands()
+                        .getFirst())
+                .endsWith("remove-member -i prod.yml -e member=cp2");
     }
 
     @Test

@@ -1,7 +1,5 @@
 package dev.runbook.doctor.diagnosis;
 
-import java.util.stream.IntStream;
-import dev.runbook.etcd.copies.SampledWrite;
 import static dev.runbook.controlplane.facts.FactEdits.copy;
 
 import dev.runbook.api.action.ProbeResult;
@@ -29,12 +27,13 @@ import dev.runbook.controlplane.model.MemberDataFiles;
 import dev.runbook.doctor.evidence.ComponentLog;
 import dev.runbook.doctor.evidence.Evidence;
 import dev.runbook.doctor.evidence.HostEvidence;
-import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.doctor.evidence.LiveDataEstimate;
 import dev.runbook.doctor.evidence.MemberStorage;
 import dev.runbook.doctor.evidence.ServiceEvidence;
 import dev.runbook.doctor.evidence.ServiceObservation;
 import dev.runbook.etcd.copies.DataFingerprint;
+import dev.runbook.etcd.copies.SampledWrite;
+import dev.runbook.steps.shared.LatestBackup;
 import dev.runbook.transport.NodeLockRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +45,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Builds the evidence of a cluster. The cluster starts healthy, and each method breaks one thing. */
@@ -169,13 +169,17 @@ final class SampleCluster {
     }
 
     SampleCluster setHash(String host, long hash) {
+        return setHash(host, hash, 500);
+    }
+
+    SampleCluster setHash(String host, long hash, long revision) {
         hashes.put(
                 host,
                 new DataFingerprint(
                         "c1",
-                        500,
-                        500,
-                        Optional.empty(),
+                        revision,
+                        revision,
+                        Optional.of(new DataFingerprint.LogPosition(0, 900)),
                         Optional.of(new DataFingerprint.KvHash(500, -1, hash)),
                         Optional.empty()));
         return this;
@@ -254,23 +258,34 @@ final class SampleCluster {
     }
 
     /** Sets the writes of a stopped member and of the running cluster. A dot stands for a compacted write. */
-SampleCluster setHistory(String host, long term, String own, Optional<String> ofCluster) {
-    var path = facts.of(host).member().orElseThrow().data().path();
-var data = copy(createData(host, path, "c1", term, own.length(), own.length(), own.length() + 1),
-            Map.of("content", Optional.of(toFingerprint(term, own)), "cluster", ofCluster.map(history -> toFingerprint(term + 1, history))));
-    
-    
-    return editFacts(host, found -> found.withMemberDataOnDisk(List.of(data)));
-}
+    SampleCluster setHistory(String host, long term, String own, Optional<String> ofCluster) {
+        var path = facts.of(host).member().orElseThrow().data().path();
+        var data = copy(
+                createData(host, path, "c1", term, own.length(), own.length(), own.length() + 1),
+                Map.of(
+                        "content",
+                        Optional.of(toFingerprint(term, own)),
+                        "cluster",
+                        ofCluster.map(history -> toFingerprint(term + 1, history))));
 
-private static DataFingerprint toFingerprint(long term, String history) {
-    var writes = IntStream.range(0, history.length()).filter(index -> history.charAt(index) != '.')
-            .mapToObj(index -> new SampledWrite(index + 2, 1, index, history.charAt(index))).toList();
-    return new DataFingerprint("c1", history.length() + 1, history.length() + 1,
-            Optional.of(new DataFingerprint.LogPosition(term, history.length())), Optional.empty(), Optional.of(writes));
-}
+        return editFacts(host, found -> found.withMemberDataOnDisk(List.of(data)));
+    }
 
-/** Gives a host a copy of a data directory whose log has been applied completely. */
+    private static DataFingerprint toFingerprint(long term, String history) {
+        var writes = IntStream.range(0, history.length())
+                .filter(index -> history.charAt(index) != '.')
+                .mapToObj(index -> new SampledWrite(index + 2, 1, index, history.charAt(index)))
+                .toList();
+        return new DataFingerprint(
+                "c1",
+                history.length() + 1,
+                history.length() + 1,
+                Optional.of(new DataFingerprint.LogPosition(term, history.length())),
+                Optional.empty(),
+                Optional.of(writes));
+    }
+
+    /** Gives a host a copy of a data directory whose log has been applied completely. */
     SampleCluster addCopy(String host, String directory, String clusterId, long revision) {
         var copy = new MemberDataOnDisk.DataCopy(
                 createData(host, directory, clusterId, 2, revision + 400, revision + 400, revision),

@@ -83,9 +83,13 @@ public record DataConflict(Directory directory, DataFingerprint others) {
     /** Describes the two copies, without a final period. */
     public String describe() {
         return directory.host() + ":" + directory.data().folder() + " is at " + directory.describeRevision()
-                + ", and other members are at revision " + others.revision()
-                + switch (others.compareWith(directory.fingerprint())) {
-                    case DIVERGED -> " of a different history";
+                + ", and other members are " + describe(others, directory.fingerprint());
+    }
+
+    static String describe(DataFingerprint members, DataFingerprint copy) {
+        return "at revision " + members.revision()
+                + switch (members.compareWith(copy)) {
+                    case DIVERGED -> members.hasNeverStoredKey() ? "" : " of a different history";
                     case UNKNOWN -> " and have no sampled write in common with that data";
                     case SAME, CONTINUES, PRECEDES -> "";
                 };

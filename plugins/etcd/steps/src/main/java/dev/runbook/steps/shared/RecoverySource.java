@@ -87,6 +87,14 @@ public sealed interface RecoverySource {
         return sources.stream().reduce((best, next) -> next.isNewerThan(best) ? next : best);
     }
 
+    /** Returns the newest source. Data that a restore has replaced is selected only if there is no other data. */
+    static <S extends RecoverySource> Optional<S> selectNewest(List<S> sources, List<RecoverySource> known) {
+        return findNewest(sources.stream()
+                        .filter(source -> !source.isReplacedByRestore(known))
+                        .toList())
+                .or(() -> findNewest(sources));
+    }
+
     /** Returns the usable data on the hosts. The data of a member that has a leader is read only if a step names it. */
     static List<Directory> listDirectories(ClusterFacts cluster) {
         return cluster.hosts().values().stream()

@@ -1,7 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.etcd.copies.DataFingerprint;
-import dev.runbook.etcd.copies.SampledWrite;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
@@ -11,6 +9,8 @@ import dev.runbook.controlplane.facts.FactEdits;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.controlplane.model.MemberDataFiles;
+import dev.runbook.etcd.copies.DataFingerprint;
+import dev.runbook.etcd.copies.SampledWrite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -123,24 +123,34 @@ class SalvageTest {
     }
 
     private static MemberDataOnDisk withWrite(long term, long revision, int value) {
-    var writes = revision == 1 ? List.<SampledWrite>of() : List.of(new SampledWrite(2, 1, 0, value));
-    var content = new DataFingerprint("c1", revision, revision, Optional.of(new DataFingerprint.LogPosition(term, 90)), Optional.empty(), Optional.of(writes));
-    return FactEdits.copy(BEHIND, Map.of("term", term, "revision", Optional.of(revision), "content", Optional.of(content)));
-}
+        var writes = revision == 1 ? List.<SampledWrite>of() : List.of(new SampledWrite(2, 1, 0, value));
+        var content = new DataFingerprint(
+                "c1",
+                revision,
+                revision,
+                Optional.of(new DataFingerprint.LogPosition(term, 90)),
+                Optional.empty(),
+                Optional.of(writes));
+        return FactEdits.copy(
+                BEHIND, Map.of("term", term, "revision", Optional.of(revision), "content", Optional.of(content)));
+    }
 
-@Test
-void doesNotTrustHigherTermOfMemberThatStartedWithoutData() throws IOException {
-    var old = withWrite(2, 80, 7);
-    assertThat(selectedHost(factsWithoutQuorum(Map.of("etcd1", withWrite(9, 1, 0), "etcd2", old)), "")).isEqualTo("etcd2");
+    @Test
+    void doesNotTrustHigherTermOfMemberThatStartedWithoutData() throws IOException {
+        var old = withWrite(2, 80, 7);
+        assertThat(selectedHost(factsWithoutQuorum(Map.of("etcd1", withWrite(9, 1, 0), "etcd2", old)), ""))
+                .isEqualTo("etcd2");
 
-    var rewritten = factsWithoutQuorum(Map.of("etcd1", withWrite(9, 200, 8), "etcd2", old));
-    assertThat(errorCodes(rewritten, "")).containsExactly("data-from-different-clusters");
-    assertThat(SamplePlans.requirePlan(planSalvage(rewritten, "survivor: etcd1")).warnings())
-            .singleElement().satisfies(warning -> assertThat(warning.summary()).contains("a different history", "etcd2"));
-}
+        var rewritten = factsWithoutQuorum(Map.of("etcd1", withWrite(9, 200, 8), "etcd2", old));
+        assertThat(errorCodes(rewritten, "")).containsExactly("data-from-different-clusters");
+        assertThat(SamplePlans.requirePlan(planSalvage(rewritten, "survivor: etcd1"))
+                        .warnings())
+                .singleElement()
+                .satisfies(warning -> assertThat(warning.summary()).contains("a different history", "etcd2"));
+    }
 
-@Test
-void warnsIfSelectedDataIsNotNewest() throws IOException {
+    @Test
+    void warnsIfSelectedDataIsNotNewest() throws IOException {
         var facts = factsWithoutQuorum(Map.of("etcd1", BEHIND, "etcd2", AHEAD));
         assertThat(SamplePlans.requirePlan(planSalvage(facts, "")).warnings()).isEmpty();
         assertThat(SamplePlans.requirePlan(planSalvage(facts, "survivor: etcd1"))

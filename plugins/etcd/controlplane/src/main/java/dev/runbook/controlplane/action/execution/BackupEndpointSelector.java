@@ -10,6 +10,7 @@ import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.transport.NodeSet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +39,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
     private record EndpointQueryResult(
             EtcdConnectionConfig endpoint,
             Optional<MemberStatusReport> status,
+            List<EtcdMemberClient.MemberListEntry> members,
             Optional<String> skipReason,
             Optional<MemberUnreachableReason> unreachableReason) {
         boolean isLeader() {
@@ -60,25 +62,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                 .distinct()
                 .toList();
         var warnings = new ArrayList<>(skipReasons);
-        var usable = new LinkedHashMap<String, EtcdConnectionConfig>();
-        results.stream()
-                .filter(each -> each.skipReason().isEmpty())
-                .forEach(each -> usable.put(each.endpoint().url(), each.endpoint()));
-        var compared = MemberComparison.compare(
-                List.copyOf(usable.keySet()),
-                url -> dialer.dial(createDirectEndpoint(Objects.requireNonNull(usable.get(url)))));
-        var majority = compared.findMajority(compared.members().size());
-        if (compared.hasDiverged() && majority.isEmpty()) {
-            throw new NoSuitableMemberException(
-                    "the members have different data, and no majority agrees: "
-                            + String.join("; ", compared.describe()),
-                    "run `runbook doctor`. To back up one of these members anyway, specify only its endpoint");
-        }
-        if (compared.hasDiverged()) {
-            warnings.add("warning: the members have different data, so the backup comes from the majority: "
-                    + String.join("; ", compared.describe()) + ". Run `runbook doctor`");
-        }
-        compared.failures().forEach(reason -> warnings.add("warning: a member was not compared: " + reason));
+        var majority = compareMembers(results, warnings);
         var chosen = results.stream()
                 .filter(each -> each.skipReason().isEmpty())
                 .filter(each ->
@@ -99,6 +83,61 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                 warnings);
     }
 
+    /**
+     * Compares the members, including those that only the member list names, because a pod often knows only the member on
+     * its own host. Returns the URLs of the majority if the members differ, and otherwise an empty list.
+     */
+    private List<String> compareMembers(List<EndpointQueryResult> given, List<String> warnings)
+            throws NoSuitableMemberException {
+        var usable = new LinkedHashMap<String, EtcdConnectionConfig>();
+        given.stream()
+                .filter(each -> each.skipReason().isEmpty())
+                .forEach(each -> usable.put(each.endpoint().url(), each.endpoint()));
+        var selectable = List.copyOf(usable.keySet());
+        for (var other : NodeSet.runInParallel(listOtherEndpoints(given), this::queryEndpoint)
+                .values()) {
+            other.skipReason()
+                    .ifPresentOrElse(
+                            reason -> warnings.add("warning: a member was not compared: " + reason),
+                            () -> usable.put(other.endpoint().url(), other.endpoint()));
+        }
+        var compared = MemberComparison.compare(
+                List.copyOf(usable.keySet()),
+                url -> dialer.dial(createDirectEndpoint(Objects.requireNonNull(usable.get(url)))));
+        compared.failures().forEach(reason -> warnings.add("warning: a member was not compared: " + reason));
+        if (!compared.hasDiverged()) {
+            return List.of();
+        }
+        var majority = compared.findMajority(compared.members().size());
+        var difference = "the members have different data: " + String.join("; ", compared.describe());
+        if (Collections.disjoint(majority, selectable)) {
+            throw new NoSuitableMemberException(
+                    difference + "; no specified member belongs to a majority",
+                    "run `runbook doctor` to find the member with the wrong data");
+        }
+        warnings.add("warning: " + difference + ". The backup comes from the majority. Run `runbook doctor`");
+        return majority;
+    }
+
+    private List<EtcdConnectionConfig> listOtherEndpoints(List<EndpointQueryResult> given) {
+        return given.stream()
+                .filter(each -> each.skipReason().isEmpty())
+                .limit(1)
+                .flatMap(first -> first.members().stream()
+                        .filter(member -> given.stream()
+                                .noneMatch(each -> member.clientUrls()
+                                                .contains(each.endpoint().url())
+                                        || each.status()
+                                                .filter(status ->
+                                                        status.memberId().equals(member.id()))
+                                                .isPresent()))
+                        .flatMap(member -> member.clientUrls().stream().limit(1))
+                        .flatMap(url -> EtcdConnectionConfig.fromUrl(
+                                url, first.endpoint().tls())
+                                .stream()))
+                .toList();
+    }
+
     /** Returns the connection details for reaching an etcd member directly, without an SSH tunnel. */
     MemberEndpoint createDirectEndpoint(EtcdConnectionConfig endpoint) {
         return new MemberEndpoint(
@@ -114,26 +153,29 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                             ? Optional.of(
                                     "the member at " + endpoint.url() + " has no leader, so its data may be stale")
                             : Optional.<String>empty();
-            return new EndpointQueryResult(endpoint, Optional.of(status), skipReason, Optional.empty());
+            return new EndpointQueryResult(
+                    endpoint,
+                    Optional.of(status),
+                    skipReason.isEmpty() ? reader.listMembers() : List.of(),
+                    skipReason,
+                    Optional.empty());
         } catch (MemberUnreachableException e) {
             return new EndpointQueryResult(
-                    endpoint, Optional.empty(), Optional.of(String.valueOf(e.getMessage())), Optional.of(e.reason()));
+                    endpoint,
+                    Optional.empty(),
+                    List.of(),
+                    Optional.of(String.valueOf(e.getMessage())),
+                    Optional.of(e.reason()));
         }
     }
 
-    private String lookUpMemberName(EndpointQueryResult chosen) throws NoSuitableMemberException {
-        try (var reader = dialer.dial(createDirectEndpoint(chosen.endpoint()))) {
-            var id = chosen.status().map(MemberStatusReport::memberId).orElse("");
-            return reader.listMembers().stream()
-                    .filter(member -> member.id().equals(id))
-                    .map(EtcdMemberClient.MemberListEntry::name)
-                    .findFirst()
-                    .orElse(chosen.endpoint().host());
-        } catch (MemberUnreachableException e) {
-            throw new NoSuitableMemberException(
-                    String.valueOf(e.getMessage()),
-                    "check that a majority of the members are running, then retry the command");
-        }
+    private static String lookUpMemberName(EndpointQueryResult chosen) {
+        var id = chosen.status().map(MemberStatusReport::memberId).orElse("");
+        return chosen.members().stream()
+                .filter(member -> member.id().equals(id))
+                .map(EtcdMemberClient.MemberListEntry::name)
+                .findFirst()
+                .orElse(chosen.endpoint().host());
     }
 
     private static void requireSingleCluster(List<EndpointQueryResult> results) throws NoSuitableMemberException {

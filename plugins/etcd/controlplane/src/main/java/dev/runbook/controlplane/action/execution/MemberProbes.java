@@ -152,7 +152,7 @@ public record MemberProbes(MemberConnector members) {
             return checkMemberConsistency(probe.members(), probe.comparesHashes(), true);
         } catch (MemberUnreachableException e) {
             return new ProbeResult.ProbeSuccess(Optional.of("the members were not compared: " + e.getMessage()
-                    + "; compare them later with `runbook doctor -i INVENTORY`"));
+                    + "; compare them later with `etcdctl endpoint hashkv --cluster --command-timeout=10m`"));
         }
     }
 

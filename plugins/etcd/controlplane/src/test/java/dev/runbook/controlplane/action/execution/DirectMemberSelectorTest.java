@@ -90,7 +90,7 @@ class DirectMemberSelectorTest {
         while (true) {
             try {
                 var chosen = choose(endpoints);
-                if (chosen.skipReasons().isEmpty() || Instant.now().isAfter(end)) {
+                if (chosen.warnings().isEmpty() || Instant.now().isAfter(end)) {
                     return chosen;
                 }
             } catch (NoSuitableMemberException notYet) {
@@ -145,7 +145,7 @@ class DirectMemberSelectorTest {
                 .hasMessageContainingAll("belong to 2 different clusters", one.url(), other.url());
 
         var closed = endpointForPort(LocalPorts.freePort());
-        assertThat(choose(closed, one).skipReasons()).singleElement().asString().contains("Connection refused");
+        assertThat(choose(closed, one).warnings()).singleElement().asString().contains("Connection refused");
         assertThatThrownBy(() -> createSelector("server-only").selectMemberForBackup(List.of(one)))
                 .isInstanceOfSatisfying(
                         NoSuitableMemberException.class,

@@ -1,13 +1,15 @@
-package dev.runbook.doctor.evidence;
+package dev.runbook.steps.shared;
 
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.catalog.Backup;
 import dev.runbook.backup.catalog.BackupContinuity;
 import dev.runbook.backup.catalog.BackupPart;
+import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.etcd.copies.DataFingerprint;
 import dev.runbook.etcd.copies.DataRelation;
-import dev.runbook.steps.shared.RecoverySource;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -80,5 +82,35 @@ public record LatestBackup(
     public boolean isCertainlyMissing() {
         return cluster.filter(running -> data.isAheadOf(running) || running.compareWith(data) == DataRelation.DIVERGED)
                 .isPresent();
+    }
+
+    /**
+     * Returns the backup that a diagnosis must consider.
+     *
+     * @param backups the latest backup, followed by the earlier backups whose writes it may lack
+     */
+    public static Optional<LatestBackup> select(List<LatestBackup> backups) {
+        return backups.stream()
+                .filter(backup -> backup.isMissingFromCluster()
+                        || (backup.cluster.isEmpty() && backups.getFirst().data.hasNeverStoredKey()))
+                .max(Comparator.comparingLong(backup -> backup.data.revision()))
+                .or(() -> backups.stream().findFirst());
+    }
+
+    public long revision() {
+        return data.revision();
+    }
+
+    /** Returns whether any member has a peer URL that a member had when the backup was taken. */
+    public boolean isOf(ClusterFacts facts) {
+        return facts.members().stream().anyMatch(member -> !Collections.disjoint(member.peerUrls(), peerUrls));
+    }
+
+    /** Describes the backup and its relation to the cluster in one sentence. */
+    public String describe() {
+        return "The backup " + location + " is at revision " + revision()
+                + cluster.map(running -> ", and the running members are " + DataConflict.describe(running, data))
+                        .orElse("")
+                + ".";
     }
 }
