@@ -41,7 +41,7 @@ final class DataHistory {
     private static final String START = "systemctl start --no-block etcd";
     private static final String VALUE = "write-[0-9]*-end";
     private static final int ERASED = -1;
-    private static final int MAX_ADVICE = 10;
+    private static final int MAX_ADVICE = 6;
 
     private final ControlPlane cluster;
     private final ResidentCli cli;

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 /** Checks the etcd member of one host: its configuration, its version, its data and its process. */
 record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts host) {
     private static final Pattern CERTIFICATE_ERROR = Pattern.compile("x509: |tls: (?:bad|unknown) certificate");
+    private static final Pattern CANNOT_FOLLOW = Pattern.compile("failed to publish|publish error|tocommit");
     private static final Pattern SLOW_SYNC = Pattern.compile("slow fdatasync|sync duration of");
 
     /** Returns the cause that the evidence identifies for the member. */
@@ -135,9 +136,17 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 Optional.of(describeLostData(
                         "the member's data is damaged",
                         cluster.describeDamage(host).orElseThrow()));
-            case INTACT -> isOutsideMemberList() ? Optional.of(describeNonMember()) : Optional.empty();
+            case INTACT -> isOutsideMemberList() ? Optional.of(describeNonMember()) : checkEmptyMember();
             case UNKNOWN -> Optional.empty();
         };
+    }
+
+    /** Reports a member that has started without data, and whose own Raft log keeps it from following the leader. */
+    private Optional<Cause> checkEmptyMember() {
+        return ClusterView.findRecoverableData(host)
+                .filter(data -> cluster.hasQuorum() && data.fingerprint().hasNeverStoredKey())
+                .flatMap(_ -> cluster.etcdLogOf(host).findLastMessage(CANNOT_FOLLOW))
+                .map(message -> describeLostData("the member has no data and cannot join", "etcd log: " + message));
     }
 
     /** Returns whether the member list lacks the host's member, or has given the host's peer URL to a new member. */

@@ -6,7 +6,6 @@ import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.doctor.diagnosis.ClusterView.MemberDataState;
 import dev.runbook.doctor.evidence.ComponentState;
-import dev.runbook.etcd.copies.DataFingerprint;
 import dev.runbook.etcd.copies.DataFingerprint.LogPosition;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.DataConflict;
@@ -192,7 +191,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         + ClusterView.findRecoverableData(host)
                                 .map(data -> ", up to Raft index " + data.index())
                                 .orElse("")
-                        + toSource(host)
+                        + RecoverySource.ofMember(host)
                                 .map(source -> ", at " + source.describeRevision())
                                 .orElse("");
             case MISSING -> host.member().orElseThrow().data().path() + " contains no write-ahead log";
@@ -235,7 +234,9 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var known = new ArrayList<RecoverySource>(directories);
         backup.ifPresent(found -> known.add(found.toSource()));
         var survivor = RecoverySource.findNewest((intact.isEmpty() ? survivors : intact)
-                .stream().flatMap(host -> toSource(host).stream()).toList());
+                .stream()
+                        .flatMap(host -> RecoverySource.ofMember(host).stream())
+                        .toList());
 
         var options = new LinkedHashMap<RecoverySource, NextStep>();
         survivor.ifPresent(found -> options.put(found, buildRestoreFromSurvivorStep(survivors, intact)));
@@ -289,15 +290,6 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 description,
                 List.of((command + " " + CommandText.formatCommandLine(keyOptions)).strip()),
                 RESTORE_DOWNTIME + "; writes that never reached the surviving log are lost");
-    }
-
-    /** Describes the data of a host's member. The status is used if the files of a running member were not readable. */
-    private static Optional<RecoverySource> toSource(HostFacts host) {
-        return ClusterView.findRecoverableData(host)
-                .<RecoverySource>map(data -> new RecoverySource.Directory(host.host(), data, true, Optional.empty()))
-                .or(() -> host.memberStatus()
-                        .map(status -> new RecoverySource.Snapshot(
-                                DataFingerprint.ofRevision(status.clusterId(), status.revision()), Optional.empty())));
     }
 
     private NextStep buildRestoreFromBackupStep(LatestBackup backup, Optional<RecoverySource> survivor) {
@@ -475,7 +467,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var evidence = new ArrayList<>(List.of("The separate cluster is at revision "
                 + leader.memberStatus().orElseThrow().revision() + ", and the other hosts are at "
                 + newestOther
-                        .flatMap(QuorumChecks::toSource)
+                        .flatMap(RecoverySource::ofMember)
                         .map(RecoverySource::describeRevision)
                         .orElse("an unknown revision")
                 + "."));

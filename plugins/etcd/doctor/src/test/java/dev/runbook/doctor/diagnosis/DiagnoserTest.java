@@ -363,6 +363,15 @@ class DiagnoserTest {
     }
 
     @Test
+    void rejoinsEmptyMemberThatCannotFollowLeader() {
+        var cluster = external()
+                .crashMember("etcd3", "panic: tocommit(9) is out of range [lastIndex(3)]")
+                .setHistory("etcd3", 1, "", Optional.of("abc"));
+
+        assertThat(findFirstStep(cluster).commands().getLast()).endsWith("apply rejoin -i prod.yml -e member=etcd3");
+    }
+
+    @Test
     void keepsDataOfMemberThatFollowsEmptyMajority() {
         var cluster = stacked().setHash("cp1", 7, 1).setHash("cp2", 7, 1).setHash("cp3", 7, 500);
 

@@ -295,9 +295,13 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
             if (findHealthyHosts().isEmpty()) {
                 var reasons = MemberDiagnostics.describeUnreachableReasons(context);
                 var problems = new ArrayList<Problem>();
+                boolean isAnyReachable =
+                        context.cluster().memberStatuses().findAny().isPresent();
                 problems.add(Problem.onCommandLine(
-                        "no-quorum",
-                        "the cluster appears to have lost quorum because no reachable member has a leader"
+                        isAnyReachable ? "no-quorum" : "no-member-reachable",
+                        (isAnyReachable
+                                        ? "the cluster appears to have lost quorum because no reachable member has a leader"
+                                        : "no member is reachable")
                                 + (reasons.isEmpty() ? "" : ": " + reasons),
                         context.streamTargetHostFacts().allMatch(MemberDiagnostics::isRunningButUnreachable)
                                 ? MemberDiagnostics.suggestFix(context)

@@ -95,6 +95,18 @@ public sealed interface RecoverySource {
                 .or(() -> findNewest(sources));
     }
 
+    /** Describes the data of a host's member. The status is used if the files of a running member were not readable. */
+    static Optional<RecoverySource> ofMember(HostFacts host) {
+        return host.surviving().orElse(List.of()).stream()
+                .flatMap(found -> found instanceof RecoverableData data
+                        ? Stream.<RecoverySource>of(new Directory(host.host(), data, true, Optional.empty()))
+                        : Stream.empty())
+                .findFirst()
+                .or(() -> host.memberStatus()
+                        .map(status -> new Snapshot(
+                                DataFingerprint.ofRevision(status.clusterId(), status.revision()), Optional.empty())));
+    }
+
     /** Returns the usable data on the hosts. The data of a member that has a leader is read only if a step names it. */
     static List<Directory> listDirectories(ClusterFacts cluster) {
         return cluster.hosts().values().stream()

@@ -176,7 +176,7 @@ class UnreachableMembersTest {
                 .containsExactly("member-not-verified", "member-not-verified");
         assertThat(UnreachableHostPolicy.promoteSkipWarningsToErrors(plan.warnings()))
                 .anyMatch(Problem::isError);
-        assertThat(plan.steps().getFirst().actionsOn("cp2")).hasSize(1);
+        assertThat(plan.steps().getLast().actionsOn("cp2")).hasSize(1);
         assertThat(errors(planBackup(editAllHosts(STACKED, FactEdits.withUnreachableMember()))))
                 .extracting(Problem::code)
                 .contains("no-member-reachable");
