@@ -16,7 +16,9 @@ import dev.runbook.cluster.health.HealthHistory;
 import dev.runbook.cluster.health.MemberHealth;
 import dev.runbook.controlplane.action.ControlPlaneProbe.BestEffortConsistencyProbe;
 import dev.runbook.controlplane.client.MemberComparison;
+import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.model.BackupTarget;
+import dev.runbook.doctor.diagnosis.Diagnoser;
 import dev.runbook.doctor.diagnosis.Diagnosis;
 import dev.runbook.doctor.evidence.Evidence;
 import dev.runbook.formats.crypto.AgeDecryptionKeys;
@@ -27,6 +29,7 @@ import dev.runbook.reporting.json.DiagnosisJsonMapper;
 import dev.runbook.reports.live.TerminalStatusLine;
 import dev.runbook.runner.UsageException;
 import dev.runbook.steps.shared.LatestBackup;
+import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +39,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -131,17 +139,11 @@ public final class DoctorCommand implements Callable<Integer> {
             var history = new HealthHistory(intervals, session.clock());
             var hashed = Optional.<MemberComparison>empty();
             while (true) {
-                var evidence = session.collectEvidence(List.of(), !watch);
-                if (!watch) {
-                    evidence = session.awaitSettled(evidence);
-                }
-                evidence = session.compareCopies(evidence, latest, hashed);
+                var earlier = hashed;
+                var evidence = gatherEvidence(
+                        session, found -> session.compareCopies(found, latest, earlier), history, intervals);
                 if (evidence.facts().largestDatabaseBytes() > BestEffortConsistencyProbe.MAX_HASHED_BYTES) {
                     hashed = Optional.of(evidence.members());
-                }
-                if (intervals > 0 && evidence.canMeasureLatency() && !session.needsConfirmation(evidence)) {
-                    evidence = evidence.withMeasurements(
-                            measureMemberHealth(session, evidence, history, watch ? 0 : intervals));
                 }
                 var examination = session.diagnose(evidence, expiryWarning);
                 evidence = examination.evidence();
@@ -155,14 +157,56 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
+    /** Gathers the evidence, and measures the latencies meanwhile. Each round of {@code --watch} adds one sample. */
+    private Evidence gatherEvidence(
+            DoctorSession session, UnaryOperator<Evidence> compareCopies, HealthHistory history, long intervals)
+            throws InterruptedException {
+        var cancelled = new CountDownLatch(1);
+        Function<ClusterFacts, List<MemberHealth>> measure =
+                facts -> measureMemberHealth(session, facts, history, watch ? 0 : intervals, cancelled);
+        var running = new ArrayList<Supplier<List<MemberHealth>>>();
+        try {
+            var first = session.collectEvidence(List.of(), !watch, facts -> {
+                if (intervals > 0 && !watch) {
+                    running.add(NodeSet.startAsync(() -> measure.apply(facts)));
+                }
+            });
+            var evidence = compareCopies.apply(watch ? first : session.awaitSettled(first));
+            if (intervals == 0 || !evidence.canMeasureLatency() || session.needsConfirmation(evidence)) {
+                return evidence;
+            }
+            // A measurement is repeated if the cluster has changed since, or if the load of the other checks may have
+            // slowed a member down.
+            return running.stream()
+                    .map(Supplier::get)
+                    .map(evidence::withMeasurements)
+                    .findFirst()
+                    .filter(measured -> measured.time().equals(first.time()) && !Diagnoser.hasSlowMember(measured))
+                    .orElseGet(() -> evidence.withMeasurements(measure.apply(evidence.facts())));
+        } finally {
+            cancelled.countDown();
+            running.forEach(Supplier::get);
+        }
+    }
+
     /** Takes one sample, and then one more after each of the given number of intervals. */
     private static List<MemberHealth> measureMemberHealth(
-            DoctorSession session, Evidence evidence, HealthHistory history, long intervals)
-            throws InterruptedException {
-        history.addSample(session.nodes(), evidence.facts());
-        for (long count = 0; count < intervals; count++) {
-            Thread.sleep(SAMPLE_INTERVAL);
-            history.addSample(session.nodes(), evidence.facts());
+            DoctorSession session,
+            ClusterFacts facts,
+            HealthHistory history,
+            long intervals,
+            CountDownLatch cancelled) {
+        long next = System.nanoTime();
+        try {
+            for (long count = 0; count <= intervals; count++) {
+                history.addSample(session.nodes(), facts);
+                next += SAMPLE_INTERVAL.toNanos();
+                if (count < intervals && cancelled.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    break;
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
         return history.computeHealth();
     }

@@ -11,6 +11,7 @@ import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cluster.facts.RunningClusterReader;
 import dev.runbook.controlplane.client.MemberComparison;
+import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.doctor.diagnosis.Diagnoser;
 import dev.runbook.doctor.diagnosis.Diagnosis;
 import dev.runbook.doctor.diagnosis.ShellCommandBuilder;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** The connections to the control plane hosts of an inventory, for gathering evidence and diagnosing it. */
 record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellCommandBuilder commands)
@@ -88,9 +90,13 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
 
     /** Gathers the evidence. The hosts that a known problem reports as unreachable are not tried again. */
     Evidence collectEvidence(List<Problem> known, boolean showsProgress) {
+        return collectEvidence(known, showsProgress, _ -> {});
+    }
+
+    Evidence collectEvidence(List<Problem> known, boolean showsProgress, Consumer<ClusterFacts> onFacts) {
         try (var progress =
                 showsProgress ? FactGatheringProgress.start(terminal, nodes(), clock()) : ProgressTracker.NONE) {
-            return collector.collect(known, progress::onHostFinished);
+            return collector.collect(known, progress::onHostFinished, onFacts);
         }
     }
 

@@ -68,14 +68,15 @@ public final class HealthSample {
         try (var reader = EtcdMemberClient.open(node, member.access());
                 var metrics = EtcdMemberClient.open(
                         node, member.findMetricsConnectionConfig().orElse(member.access()))) {
-            var queriedAt = clock.instant();
+
             var responses = node.query(
                     List.of(
                             new HostQuery.CpuWaitTimeQuery("etcd"),
                             new HostQuery.FreeSpaceQuery(member.data().path())),
                     DEADLINE);
+            // The query may have waited for another query of the host, so the time is read afterwards.
             return new ReachableMemberSample(
-                    queriedAt,
+                    clock.instant(),
                     PrometheusMetrics.parse(metrics.fetchMetrics()),
                     reader.listMembers().size() - 1,
                     countAlarms(reader),

@@ -106,7 +106,7 @@ record CertificateReferenceChecks(ComponentConfiguration configuration, Instant 
                 "correct the setting, or replace the certificate");
     }
 
-    /** Reports two files that do not belong together, and blames the file that was changed last. */
+    /** Reports two files that do not belong together, under the file that was changed last. */
     private void rejectPair(Content certificate, Content other, Certainty certainty, String objection) {
         var times = configuration.resources().modificationTimes();
         var newer = times.getOrDefault(other.file(), Instant.MIN)
@@ -118,6 +118,6 @@ record CertificateReferenceChecks(ComponentConfiguration configuration, Instant 
                 newer.file(),
                 certainty,
                 certificate.describe() + " " + objection,
-                "correct the paths, or restore the wrong file, which is probably " + newer.file());
+                "correct the paths, or restore two files that belong together");
     }
 }

@@ -2,7 +2,6 @@ package dev.runbook.doctor.diagnosis;
 
 import dev.runbook.doctor.evidence.ServiceEvidence;
 import dev.runbook.doctor.evidence.ServiceObservation.DryRunWrite;
-import dev.runbook.doctor.evidence.ServiceObservation.EndpointRequest;
 import dev.runbook.doctor.evidence.ServiceObservation.RequiredWebhook;
 import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
 import java.util.ArrayList;
@@ -37,17 +36,16 @@ record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     boolean isRejectedByPolicy(DryRunWrite write) {
-        return write.error()
-                        .filter(POLICY_DECISION.asPredicate())
-                        .filter(BROKEN_POLICY.asPredicate().negate())
-                        .isPresent()
-                && !isAcceptedAnywhere(write);
+        var isDecision =
+                POLICY_DECISION.asPredicate().and(BROKEN_POLICY.asPredicate().negate());
+        return write.error().filter(isDecision).isPresent() && !isAcceptedAnywhere(write);
     }
 
     boolean isAcceptedAnywhere(DryRunWrite write) {
-        return services().stream(DryRunWrite.class)
-                .anyMatch(other ->
-                        other.kind().equals(write.kind()) && other.error().isEmpty());
+        return services()
+                .has(
+                        DryRunWrite.class,
+                        other -> other.equals(new DryRunWrite(other.host(), write.kind(), Optional.empty())));
     }
 
     /**
@@ -59,14 +57,21 @@ record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
         if (writes.isEmpty() || !writes.stream().allMatch(this::isRejectedByPolicy)) {
             return Optional.empty();
         }
-        return Optional.of(Cause.inCluster(
-                CauseKind.ADMISSION_POLICY,
-                "a policy rejects every test object, and may block the writes of users",
-                writes.stream().map(AdmissionChecks::describe).distinct().toList(),
-                NextStep.createManualStep(
-                        "Apply one of your own manifests with --dry-run=server. If it is rejected too, correct"
-                                + " the policy that the error names. Otherwise, let the policy admit"
-                                + " ConfigMaps in the namespace default, so that writes can be checked.")));
+        var summary = "a policy rejects every test object, and may block the writes of users";
+        var evidence = writes.stream().map(AdmissionChecks::describe).distinct().toList();
+        var step = NextStep.createManualStep("Apply one of your own manifests with --dry-run=server. If it is rejected"
+                + " too, correct the policy that the error names. Otherwise, let the policy admit ConfigMaps in the"
+                + " namespace default, so that writes can be checked.");
+        return Optional.of(Cause.inCluster(CauseKind.ADMISSION_POLICY, summary, evidence, step));
+    }
+
+    /** Returns whether a webhook that cannot be called keeps the components from renewing their Leases. */
+    boolean blocksLeases() {
+        return services().stream(RequiredWebhook.class)
+                .filter(webhook ->
+                        webhook.resources().stream().anyMatch(name -> name.matches("(\\*|leases|nodes)(/.*)?")))
+                .anyMatch(
+                        webhook -> checkWebhook(webhook).filter(Cause::isError).isPresent());
     }
 
     List<Cause> findWebhookCauses() {
@@ -76,15 +81,13 @@ record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     private Optional<Cause> checkWebhook(RequiredWebhook webhook) {
-        var mention = "failed calling webhook \"" + webhook.name() + "\"";
+
         var writes = listFailedWrites().stream()
-                .filter(write -> write.error().orElseThrow().contains(mention))
+                .filter(write -> names(write.error().orElseThrow(), webhook))
                 .toList();
-        var error = Stream.concat(
-                        writes.stream().map(AdmissionChecks::describe),
-                        services().stream(Symptom.class)
-                                .flatMap(symptom -> symptom.evidence().stream())
-                                .filter(line -> line.replace("\\", "").contains(mention)))
+        var logged = services().stream(Symptom.class).flatMap(symptom -> symptom.evidence().stream());
+        var error = Stream.concat(writes.stream().map(AdmissionChecks::describe), logged)
+                .filter(line -> names(line, webhook))
                 .findFirst();
         if (error.isEmpty() && webhook.serviceProblem().isEmpty()) {
             return Optional.empty();
@@ -102,15 +105,10 @@ record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 buildBypassStep(webhook, error.filter(TIMEOUT.asPredicate()).isPresent());
         var summary = "the admission webhook " + webhook.name() + " cannot be called, and blocks writes";
         if (!hosts.isEmpty()) {
-            return Optional.of(Cause.onHosts(
-                    CauseKind.ADMISSION_WEBHOOK,
-                    hosts,
-                    summary,
-                    evidence,
-                    NextStep.createManualStep(
-                            "Other API servers can call the webhook. Check kube-proxy, the network plugin"
-                                    + " and the firewall on this host, and each replica of the webhook."),
-                    bypass));
+            var check =
+                    NextStep.createManualStep("Other API servers can call the webhook. Check kube-proxy, the network"
+                            + " plugin and the firewall on this host, and each replica of the webhook.");
+            return Optional.of(Cause.onHosts(CauseKind.ADMISSION_WEBHOOK, hosts, summary, evidence, check, bypass));
         }
         var cause = Cause.inCluster(CauseKind.ADMISSION_WEBHOOK, summary, evidence, bypass);
         // Without a failed request, it is not known whether the selectors of the webhook match any object.
@@ -119,21 +117,19 @@ record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     /** Builds the patch of a webhook configuration, which is possible because no webhook can intercept it. */
     private NextStep buildBypassStep(RequiredWebhook webhook, boolean timesOut) {
-        var clients = services().stream(EndpointRequest.class).toList();
-        var client = clients.stream()
-                .filter(request -> request.error().isEmpty())
-                .findFirst()
-                .orElse(clients.getFirst());
         // A leader gives up the renewal of its Lease after 5 s, which is less than the default timeout of a webhook.
         var patch = "webhooks: [{name: " + webhook.name() + ", failurePolicy: Ignore"
                 + (timesOut ? ", timeoutSeconds: 1" : "") + "}]";
-        var command = new ArrayList<>(client.kubectl());
-        command.addAll(List.of("patch", webhook.configuration(), "-p", patch));
         return new NextStep(
                 "Repair the backend of the webhook. If that needs writes or takes too long, let requests pass without"
                         + " the webhook, and undo this change afterwards.",
-                List.of(commands.formatSequence(client.host(), List.of(command))),
+                List.of(new ObjectChecks(cluster, commands)
+                        .formatKubectl(List.of("patch", webhook.configuration(), "-p", patch))),
                 "objects are admitted without the webhook's checks and changes while it is down; no data loss");
+    }
+
+    static boolean names(String error, RequiredWebhook webhook) {
+        return error.replace("\\", "").contains("failed calling webhook \"" + webhook.name() + "\"");
     }
 
     static String describe(DryRunWrite write) {

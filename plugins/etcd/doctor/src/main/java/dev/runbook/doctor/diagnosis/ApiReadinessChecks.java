@@ -6,12 +6,11 @@ import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.doctor.evidence.ComponentState;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Finds out why the API server of a host is not ready although it can start. */
 record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts host) {
@@ -45,35 +44,10 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
             return false;
         }
         var member = other.member().get();
+        var urls = member.clientUrls().stream().map(url -> EtcdConnectionConfig.fromUrl(url, Optional.empty()));
         return LOOPBACK.contains(wanted.get().host())
                 ? other.equals(host) && member.access().port() == wanted.get().port()
-                : member.clientUrls().stream()
-                        .anyMatch(url -> EtcdConnectionConfig.fromUrl(url, Optional.empty())
-                                .equals(wanted));
-    }
-
-    /** Reports an API server that is not ready and whose endpoints match no member, if all members are known. */
-    Optional<Cause> checkEndpoints() {
-        if (cluster.evidenceOf(host).apiServerFailure().isEmpty()
-                || listEndpoints().isEmpty()
-                || !findBackends().isEmpty()
-                || !cluster.hasQuorum()
-                || !cluster.membersWithoutReachableHost().isEmpty()) {
-            return Optional.empty();
-        }
-        var members = cluster.healthyHosts().stream()
-                .flatMap(other -> other.member().orElseThrow().clientUrls().stream())
-                .collect(Collectors.joining(","));
-        return Optional.of(Cause.onHost(
-                CauseKind.API_SERVER_ENDPOINT,
-                host,
-                "the API server is not ready, and none of its etcd endpoints is a member's client URL",
-                List.of(
-                        "The API server has --etcd-servers=" + String.join(",", listEndpoints()),
-                        "The members are at " + members),
-                NextStep.createInspectionStep(
-                        "Correct --etcd-servers, or repair the proxy at that address.",
-                        createApiServerChecks().formatShowConfiguration())));
+                : urls.anyMatch(wanted::equals);
     }
 
     /** Reports an API server that is not ready although a member that it uses is healthy. */
@@ -82,9 +56,7 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
         var backends = findBackends();
         boolean etcdWorks = cluster.alarms().isEmpty()
                 && (backends.isEmpty()
-                        ? cluster.hasQuorum()
-                                && cluster.healthyHosts().size()
-                                        == cluster.members().size()
+                        ? cluster.hasQuorum() && (host.member().isEmpty() || isServingClients(host))
                         : backends.stream().anyMatch(this::isServingClients));
         if (failure.isEmpty() || !etcdWorks) {
             return Optional.empty();
@@ -92,40 +64,37 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
         if (ComponentState.of(host, API_SERVER).hasProcess()) {
             return describeUnexplainedFailure();
         }
-        var log = cluster.evidenceOf(host).logOf(API_SERVER);
-        if (log.findFatalMessage().filter(ETCD_TIMEOUT.asPredicate()).isEmpty()) {
-            return createApiServerChecks().describeUnexplainedFailure();
+        var checks = createApiServerChecks();
+        var fatal = cluster.evidenceOf(host).logOf(API_SERVER).findFatalMessage();
+        if (fatal.filter(ETCD_TIMEOUT.asPredicate()).isEmpty()) {
+            return checks.describeUnexplainedFailure();
         }
-        return Optional.of(Cause.onHost(
-                        CauseKind.COMPONENT_STOPPED,
-                        host,
-                        API_SERVER + " exited because it could not connect to etcd, which is healthy now",
-                        createApiServerChecks().quoteLog(),
-                        createApiServerChecks()
-                                .buildStartStep(
-                                        "Start the API server now, instead of waiting for its next automatic restart."))
-                .asSymptomOf(API_SERVER, "cannot connect to etcd")
-                .withAlternative(NextStep.createInspectionStep(
-                        "If the API server exits again, check its etcd client certificate and read its log.",
-                        commands.formatShowLog(host, API_SERVER))));
+        if (backends.isEmpty()) {
+            return describeUnexplainedFailure();
+        }
+        var summary = API_SERVER + " exited because it could not connect to etcd, which is healthy now";
+        var start =
+                checks.buildStartStep("Start the API server now, instead of waiting for its next automatic restart.");
+        var other = NextStep.createManualStep("If the API server exits again, check its etcd client certificate.");
+        var cause = Cause.onHost(CauseKind.COMPONENT_STOPPED, host, summary, checks.quoteLog(), start, other);
+        return Optional.of(cause.asSymptomOf(API_SERVER, "cannot connect to etcd"));
     }
 
     /** Reports an API server that is not ready, regardless of the state of etcd. */
     Optional<Cause> describeUnexplainedFailure() {
         var symptom = ComponentState.of(host, API_SERVER).hasProcess() ? "is running but not ready" : "is not running";
-        var details = cluster.evidence().services().findSymptom(host.host(), API_SERVER).stream()
-                .flatMap(found -> found.evidence().stream())
-                .toList();
-        return cluster.evidenceOf(host)
-                .apiServerFailure()
-                .map(failure -> Stream.of(
-                                List.of("/readyz: " + failure),
-                                details,
-                                createApiServerChecks().quoteLog())
-                        .flatMap(List::stream)
-                        .distinct()
-                        .toList())
-                .map(evidence -> createApiServerChecks().describeSymptom(symptom, evidence));
+        return cluster.evidenceOf(host).apiServerFailure().map(failure -> {
+            var evidence = new LinkedHashSet<String>();
+            boolean knowsAllMembers = cluster.membersWithoutReachableHost().isEmpty();
+            if (knowsAllMembers && !listEndpoints().isEmpty() && findBackends().isEmpty()) {
+                evidence.add("--etcd-servers: no examined member listens at " + String.join(",", listEndpoints()));
+            }
+            evidence.add("/readyz: " + failure);
+            var direct = cluster.evidence().services().findSymptom(host.host(), API_SERVER);
+            direct.ifPresent(found -> evidence.addAll(found.evidence()));
+            evidence.addAll(createApiServerChecks().quoteLog());
+            return createApiServerChecks().describeSymptom(symptom, List.copyOf(evidence));
+        });
     }
 
     private boolean isServingClients(HostFacts backend) {

@@ -7,6 +7,8 @@ import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.formats.text.MessageShortener;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.runtime.text.ControlCharacterEscaper;
+import dev.runbook.steps.shared.ControlPlaneComponent;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -15,7 +17,6 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -72,6 +73,11 @@ public record Cause(
         return onHosts(kind, List.of(host.host()), summary, evidence, steps);
     }
 
+    /** Creates a cause for which no command helps. */
+    static Cause onHost(CauseKind kind, HostFacts host, String summary, List<String> evidence, String advice) {
+        return onHost(kind, host, summary, evidence, NextStep.createManualStep(advice));
+    }
+
     static Cause onHosts(CauseKind kind, List<String> hosts, String summary, List<String> evidence, NextStep... steps) {
         return new Cause(kind, Severity.ERROR, hosts, summary, evidence, List.of(steps));
     }
@@ -85,13 +91,8 @@ public record Cause(
         var hosts = problem.where() instanceof Problem.ProblemLocation.HostLocation(var host, var _)
                 ? List.of(host)
                 : List.<String>of();
-        return new Cause(
-                kind,
-                problem.severity(),
-                hosts,
-                problem.summary(),
-                List.of(),
-                List.of(NextStep.fromHint(problem.next())));
+        var steps = List.of(NextStep.fromHint(problem.next()));
+        return new Cause(kind, problem.severity(), hosts, problem.summary(), List.of(), steps);
     }
 
     Cause withComponent(String component) {
@@ -112,14 +113,36 @@ public record Cause(
     }
 
     Cause withAlternative(NextStep step) {
-        return new Cause(
-                kind,
-                severity,
-                hosts,
-                summary,
-                evidence,
-                Stream.concat(steps.stream(), Stream.of(step)).toList(),
-                failure);
+        return withSteps(Stream.concat(steps.stream(), Stream.of(step)).toList());
+    }
+
+    /** Recommends a repair, if there is one, and keeps the other steps as alternatives. */
+    Cause withRepair(Optional<NextStep> repair) {
+        return withSteps(Stream.concat(repair.stream(), steps.stream()).toList());
+    }
+
+    Cause withExplanation(CauseKind otherKind, String otherSummary, List<String> otherEvidence) {
+        return new Cause(otherKind, severity, hosts, otherSummary, otherEvidence, steps, failure);
+    }
+
+    private Cause withSteps(List<NextStep> others) {
+        return new Cause(kind, severity, hosts, summary, evidence, others, failure);
+    }
+
+    /** Returns what was observed, without the reason that the summary may add. */
+    String describeSymptom() {
+        return failure.flatMap(ComponentFailure::symptom).orElse(summary);
+    }
+
+    /** Returns the component that fails, or an empty string. */
+    String component() {
+        return failure.map(ComponentFailure::component).orElse("");
+    }
+
+    /** Returns whether a scheduler or a controller manager fails. No other component depends on those. */
+    boolean concernsController() {
+        return List.of(ControlPlaneComponent.SCHEDULER, "kube-controller-manager")
+                .contains(component());
     }
 
     public boolean isError() {
@@ -134,40 +157,29 @@ public record Cause(
     /** Merges the root causes that describe the same fault on different hosts. */
     static List<Cause> mergeAcrossHosts(List<Cause> causes) {
         var groups = causes.stream()
-                .collect(Collectors.groupingBy(
-                        cause -> List.of(
-                                cause.kind,
-                                cause.severity,
-                                cause.computeFingerprint(),
-                                cause.steps.stream().map(NextStep::description).toList()),
-                        LinkedHashMap::new,
-                        Collectors.toList()));
+                .collect(Collectors.groupingBy(Cause::computeFingerprint, LinkedHashMap::new, Collectors.toList()));
         return groups.values().stream().map(Cause::merge).toList();
     }
 
     private static Cause merge(List<Cause> causes) {
         var first = causes.getFirst();
         var hosts = causes.stream()
-                .flatMap(cause -> cause.hosts.stream())
+                .map(Cause::hosts)
+                .flatMap(List::stream)
                 .distinct()
                 .toList();
         var hostsByLine = new LinkedHashMap<String, SequencedSet<String>>();
         causes.forEach(cause -> cause.evidence.forEach(line ->
                 hostsByLine.computeIfAbsent(line, _ -> new LinkedHashSet<>()).addAll(cause.hosts)));
-        var evidence = hostsByLine.entrySet().stream()
-                .map(line -> line.getValue().size() == hosts.size()
-                        ? line.getKey()
-                        : String.join(", ", line.getValue()) + ": " + line.getKey())
-                .toList();
-        var steps = IntStream.range(0, first.steps.size())
-                .mapToObj(index -> first.steps
-                        .get(index)
-                        .withCommands(causes.stream()
-                                .flatMap(cause -> cause.steps.get(index).commands().stream())
-                                .distinct()
-                                .toList()))
-                .toList();
-        return new Cause(first.kind, first.severity, hosts, first.summary, evidence, steps);
+        var evidence = new ArrayList<String>();
+        hostsByLine.forEach(
+                (line, on) -> evidence.add(on.size() == hosts.size() ? line : String.join(", ", on) + ": " + line));
+        var steps = new ArrayList<NextStep>();
+        for (var step : first.steps) {
+            var commands = causes.stream().flatMap(cause -> cause.steps.get(steps.size()).commands().stream());
+            steps.add(step.withCommands(commands.distinct().toList()));
+        }
+        return new Cause(first.kind, first.severity, hosts, first.summary, evidence, steps, first.failure);
     }
 
     static String toEvidence(String text) {
@@ -179,13 +191,12 @@ public record Cause(
     }
 
     /** Identifies the fault. Host names and numbers in quoted errors differ even if the fault is the same. */
-    private List<String> computeFingerprint() {
+    private List<Object> computeFingerprint() {
         var errors = evidence.stream()
                 .filter(_ -> IDENTIFIED_BY_EVIDENCE.contains(kind))
                 .map(line -> hosts.stream().reduce(line, (text, host) -> text.replace(host, "")))
                 .map(line -> line.replaceAll("[0-9a-f]{8,}|\\d+", ""));
-        return Stream.concat(
-                        Stream.of(failure.flatMap(ComponentFailure::symptom).orElse(summary)), errors)
-                .toList();
+        var advice = steps.stream().map(NextStep::description).toList();
+        return List.of(kind, severity, describeSymptom(), errors.toList(), advice);
     }
 }

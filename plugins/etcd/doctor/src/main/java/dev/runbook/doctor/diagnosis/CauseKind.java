@@ -1,8 +1,8 @@
 package dev.runbook.doctor.diagnosis;
 
 /**
- * The kinds of root causes, in the order in which they are reported. A cause that prevents the fix of another cause
- * comes first, and otherwise the cause with the greater impact.
+ * The kinds of root causes, in the order in which causes with the same {@link Impact} are reported. A cause that
+ * prevents the fix of another cause comes first.
  */
 public enum CauseKind {
     DATA_FILES_DELETED,
@@ -45,10 +45,12 @@ public enum CauseKind {
     NOT_A_MEMBER,
     STALE_ALARM,
     DATABASE_FULL,
-    API_SERVER_ENDPOINT,
+
     ENDPOINT_DOWN,
     ADMISSION_WEBHOOK,
     ADMISSION_POLICY,
+    CONTROLLER_BLOCKED,
+    API_EXTENSION,
     CONFIGURATION_DIFFERS,
     UNKNOWN,
     LEASE_EXPIRED,

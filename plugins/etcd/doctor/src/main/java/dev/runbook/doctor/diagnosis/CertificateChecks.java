@@ -1,6 +1,7 @@
 package dev.runbook.doctor.diagnosis;
 
 import dev.runbook.controlplane.facts.CertificateFile;
+import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import java.time.Duration;
@@ -30,9 +31,10 @@ record CertificateChecks(ClusterView cluster, ShellCommandBuilder commands, Dura
                 .toList();
     }
 
-    /** Returns whether an expired certificate prevents components from starting or from connecting to each other. */
-    boolean blocksComponents() {
-        return listExpiringWithin(Duration.ZERO).stream().anyMatch(CertificateChecks::isUsedByComponent);
+    /** Returns whether an expired certificate explains a host's failures. Those of other hosts count without quorum. */
+    boolean blocks(HostFacts host) {
+        return listExpiringWithin(Duration.ZERO).stream()
+                .anyMatch(file -> isUsedByComponent(file) && (file.host().equals(host.host()) || !cluster.hasQuorum()));
     }
 
     private static boolean isUsedByComponent(CertificateFile file) {
@@ -55,17 +57,12 @@ record CertificateChecks(ClusterView cluster, ShellCommandBuilder commands, Dura
                                 ca.authority() && hasExpired(ca) && ca.subject().equals(file.issuer())))
                 .toList();
         var expired = leaves.stream().filter(this::hasExpired).toList();
-        if (!expired.isEmpty()) {
-            var cause = describeExpiry(
-                    expired,
-                    expired.size() == 1 ? "a certificate has expired" : expired.size() + " certificates have expired");
-            causes.add(blocksComponents() ? cause : cause.asWarning());
-        } else if (!leaves.isEmpty()) {
-            causes.add(describeExpiry(
-                            leaves,
-                            (leaves.size() == 1 ? "a certificate expires" : leaves.size() + " certificates expire")
-                                    + " soon")
-                    .asWarning());
+        var reported = expired.isEmpty() ? leaves : expired;
+        if (!reported.isEmpty()) {
+            var one = expired.isEmpty() ? "a certificate expires soon" : "a certificate has expired";
+            var many = reported.size() + " certificates " + (expired.isEmpty() ? "expire soon" : "have expired");
+            var cause = describeExpiry(reported, reported.size() == 1 ? one : many);
+            causes.add(expired.stream().anyMatch(CertificateChecks::isUsedByComponent) ? cause : cause.asWarning());
         }
         return causes;
     }
@@ -89,15 +86,11 @@ record CertificateChecks(ClusterView cluster, ShellCommandBuilder commands, Dura
                                         .map(message -> component + " log on " + host.host() + ": " + message)))
                 .findFirst()
                 .ifPresent(evidence::add);
-        return Cause.onHosts(
-                CauseKind.CERTIFICATE_EXPIRY,
-                ClusterView.toNames(hosts),
-                summary,
-                evidence,
-                new NextStep(
-                        "Renew the certificates, which needs only SSH and the keys of the CAs.",
-                        List.of(commands.formatApply("renew-certificates")),
-                        "the control plane restarts, one host at a time; no data loss"));
+        var step = new NextStep(
+                "Renew the certificates, which needs only SSH and the keys of the CAs.",
+                List.of(commands.formatApply("renew-certificates")),
+                "the control plane restarts, one host at a time; no data loss");
+        return Cause.onHosts(CauseKind.CERTIFICATE_EXPIRY, ClusterView.toNames(hosts), summary, evidence, step);
     }
 
     List<String> listNotes() {

@@ -3,6 +3,8 @@ package dev.runbook.doctor.diagnosis;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.api.model.Problem;
+import dev.runbook.controlplane.configuration.HostConfiguration;
+import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
@@ -355,6 +357,34 @@ final class ClusterView {
     boolean canReach(HostFacts from, List<String> peerUrls) {
         return peerUrls.stream()
                 .anyMatch(url -> evidenceOf(from).peerProbes().get(url) instanceof ProbeResult.ProbeSuccess);
+    }
+
+    boolean isWorking(HostFacts host, String component) {
+        if (HostConfiguration.RUNTIMES.contains(component)) {
+            return evidenceOf(host).runtimeFailure().isEmpty();
+        }
+        return ComponentState.of(host, component).hasProcess()
+                && evidence.services().findSymptom(host.host(), component).isEmpty()
+                && (!component.equals(ControlPlaneComponent.ETCD)
+                        || host.findMemberStatusIfLeaderKnown().isPresent())
+                && (!component.equals(ControlPlaneComponent.API_SERVER)
+                        || evidenceOf(host).apiServerFailure().isEmpty());
+    }
+
+    List<HostFacts> listWorkingHosts(String component) {
+        return reachableHosts().stream()
+                .filter(host -> isWorking(host, component))
+                .toList();
+    }
+
+    /** Returns the control plane hosts that may be down, or whose API server is missing or not ready. */
+    List<String> listHostsWithoutApi() {
+        return facts().hostsInGroup("kube_control_plane").stream()
+                .filter(name -> Optional.ofNullable(facts().hosts().get(name))
+                        .map(host -> ApiServerFacts.of(host).isEmpty()
+                                || evidenceOf(host).apiServerFailure().isPresent())
+                        .orElseGet(() -> hostsThatMayBeDown().contains(name)))
+                .toList();
     }
 
     ComponentLog etcdLogOf(HostFacts host) {

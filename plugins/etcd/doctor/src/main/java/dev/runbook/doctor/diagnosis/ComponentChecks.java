@@ -1,6 +1,9 @@
 package dev.runbook.doctor.diagnosis;
 
-import dev.runbook.api.facts.FileFacts;
+import static dev.runbook.doctor.evidence.ComponentState.KUBELET;
+import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
+import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
+
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -12,19 +15,20 @@ import dev.runbook.etcd.config.startup.EtcdFlags;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.MemberDiagnostics;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds out why a component does not start, from its configuration, its files and the fatal message in its log. */
 record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts host, String component) {
     /** Makes the kubelet read the manifests at once, and resets its restart back-off of up to five minutes. */
     static final List<String> RESTART_KUBELET = List.of("systemctl", "restart", ControlPlaneComponent.KUBELET_UNIT);
+
+    static final String CHECK_NODE_NAME =
+            "Check that the hostname or --hostname-override matches the node name in the kubelet's client certificate.";
 
     /** What the kubelet logs if it cannot start a pod. The pod's own log is then that of an earlier container. */
     private static final String START_FAILURE = "Error syncing pod";
@@ -67,56 +71,37 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
     }
 
     private Optional<Cause> checkComponentIsConfigured() {
+        var moved = cluster.evidenceOf(host).movedManifests().get(component);
+        boolean existsElsewhere = cluster.reachableHosts().stream()
+                .anyMatch(other -> other.manifest(component).isPresent());
         boolean expected = switch (component) {
-            case ControlPlaneComponent.ETCD ->
-                cluster.etcdHostNames().contains(host.host()) && !MemberDiagnostics.hasUnreadableMember(host);
-            case ControlPlaneComponent.API_SERVER ->
+            case ETCD -> cluster.etcdHostNames().contains(host.host()) && !MemberDiagnostics.hasUnreadableMember(host);
+            case API_SERVER ->
                 cluster.facts().hostsInGroup("kube_control_plane").contains(host.host())
                         && ApiServerFacts.of(host).isEmpty();
-            default ->
-                host.manifest(ControlPlaneComponent.API_SERVER).isPresent()
-                        && (cluster.evidenceOf(host).movedManifests().containsKey(component)
-                                || cluster.reachableHosts().stream()
-                                        .anyMatch(other ->
-                                                other.manifest(component).isPresent()));
+            default -> host.manifest(API_SERVER).isPresent() && (moved != null || existsElsewhere);
         };
         if (!expected || componentState() != ComponentState.NOT_CONFIGURED) {
             return Optional.empty();
         }
         var summary = component + " has no manifest and no systemd unit";
-        var moved = cluster.evidenceOf(host).movedManifests().get(component);
+
         if (moved == null) {
-            return Optional.of(Cause.onHost(
-                    CauseKind.NOT_CONFIGURED,
-                    host,
-                    summary,
-                    List.of(),
-                    NextStep.createInspectionStep(
-                            "Find the manifest and move it back. If the host should not run " + component
-                                    + ", correct the inventory.",
-                            commands.formatOnHost(
-                                    host, "find", "/etc", "/root", "/home", "/tmp", "-name", component + "*.yaml*"))));
+            var advice = "Restore the manifest. If the host should not run " + component + ", correct the inventory.";
+            return Optional.of(Cause.onHost(CauseKind.NOT_CONFIGURED, host, summary, List.of(), advice));
         }
         var directory = host.manifests().orElseThrow().path();
         if (moved.startsWith(KubeadmFiles.MANIFESTS + "/")) {
-            return Optional.of(Cause.onHost(
-                    CauseKind.NOT_CONFIGURED,
-                    host,
-                    "the kubelet reads static pods from " + directory + ", but the manifests are in "
-                            + KubeadmFiles.MANIFESTS,
-                    List.of(moved + " exists."),
-                    NextStep.createManualStep(
-                            "Correct staticPodPath or --pod-manifest-path, and restart the kubelet.")));
+            summary = "the kubelet reads static pods from " + directory + ", but the manifests are in "
+                    + KubeadmFiles.MANIFESTS;
+            var advice = "Correct staticPodPath or --pod-manifest-path, and restart the kubelet.";
+            return Optional.of(
+                    Cause.onHost(CauseKind.NOT_CONFIGURED, host, summary, List.of(moved + " exists."), advice));
         }
-        return Optional.of(Cause.onHost(
-                CauseKind.NOT_CONFIGURED,
-                host,
-                summary,
-                List.of(moved + " is outside the manifest directory."),
-                NextStep.createHarmlessStep(
-                        "Check that the file is the current manifest, then move it back.",
-                        commands.formatSequence(
-                                host.host(), List.of(List.of("mv", moved, directory + "/"), RESTART_KUBELET)))));
+        var move = List.of(List.of("mv", moved, directory + "/"), RESTART_KUBELET);
+        var step = commands.buildRepair("Check that the file is the current manifest, then move it back.", host, move);
+        var evidence = List.of(moved + " is outside the manifest directory.");
+        return Optional.of(Cause.onHost(CauseKind.NOT_CONFIGURED, host, summary, evidence, step));
     }
 
     private Optional<Cause> checkRequiredFiles() {
@@ -128,26 +113,13 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
         if (unmet.isEmpty()) {
             return Optional.empty();
         }
-        var step = NextStep.createManualStep(
-                "Reinstall the package, pull the image, or restore the file with its owner and mode. The"
-                        + " restore-pki runbook restores certificates and configuration from a backup.");
-        boolean healthy =
-                cluster.evidenceOf(host).logs().get(component) == null || component.equals(ComponentState.KUBELET);
-        return Optional.of(
-                componentState().hasProcess() && healthy
-                        ? Cause.onHost(
-                                        CauseKind.MISSING_FILE,
-                                        host,
-                                        component + " is running, but would fail to restart",
-                                        unmet,
-                                        step)
-                                .asWarning()
-                        : Cause.onHost(
-                                CauseKind.MISSING_FILE,
-                                host,
-                                component + " lacks a file or an image that it needs",
-                                unmet,
-                                step));
+        var advice = "Reinstall the package, pull the image, or restore the file with its owner and mode. The"
+                + " restore-pki runbook restores certificates and configuration from a backup.";
+        boolean works = componentState().hasProcess()
+                && (!cluster.evidenceOf(host).logs().containsKey(component) || component.equals(KUBELET));
+        var state = works ? " is running, but would fail to restart" : " lacks a file or an image that it needs";
+        var cause = Cause.onHost(CauseKind.MISSING_FILE, host, component + state, unmet, advice);
+        return Optional.of(works ? cause.asWarning() : cause);
     }
 
     private Optional<Cause> checkExitReason() {
@@ -155,173 +127,114 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
             return Optional.empty();
         }
         return ComponentExitReason.of(componentLog()).flatMap(reason -> switch (reason) {
-            case UNKNOWN_FLAG -> Optional.of(describeUnknownFlag());
-            case INVALID_SETTING -> Optional.of(describeInvalidConfiguration("an invalid setting"));
-            case PORT_IN_USE ->
-                Optional.of(Cause.onHost(
-                                CauseKind.PORT_IN_USE,
-                                host,
-                                component + " exited because another process uses its port",
-                                quoteLog(),
-                                NextStep.createInspectionStep(
-                                        "Find the process that listens on the port, and stop that process.",
-                                        commands.formatOnHost(host, "ss", "-ltnp")))
-                        .withAlternative(buildStartStep("Once the port is free, start " + component + ".")));
-            case PERMISSION_DENIED -> describeDeniedDataDirectory();
+            case UNKNOWN_FLAG -> describeMisspelledFlag().or(() -> describeInvalidConfiguration("an unknown flag"));
+            case INVALID_SETTING -> describeInvalidConfiguration("an invalid setting");
+            case PORT_IN_USE -> {
+                var search = NextStep.createInspectionStep(
+                        "Find the process that listens on the port, and stop that process.",
+                        commands.formatOnHost(host, "ss", "-ltnp"));
+                var start = buildStartStep("Once the port is free, start " + component + ".");
+                yield describeExit(
+                        CauseKind.PORT_IN_USE, "exited because another process uses its port", search, start);
+            }
+            case PERMISSION_DENIED ->
+                host.member()
+                        .map(member -> member.data().path())
+                        .filter(path ->
+                                component.equals(ETCD) && quoteLog().toString().contains(path))
+                        .flatMap(_ -> describeDeniedDataDirectory(quoteLog()));
             // Disk problems are reported separately, so this cause applies only if the disk is writable again.
             case DISK_NOT_WRITABLE ->
-                Optional.of(describeStoppedComponent(
-                                component + " exited because its disk was not writable", quoteLog()))
+                Optional.of(describeStoppedComponent("exited because its disk was not writable", quoteLog()))
                         .filter(_ -> !new HostChecks(cluster, commands, host).hasUnusableDisk());
-            case UNUSABLE_CHECKPOINT ->
-                Optional.of(Cause.onHost(
-                        CauseKind.KUBELET_DOWN,
-                        host,
-                        component + " exits because it cannot use a checkpoint file",
-                        quoteLog(),
-                        NextStep.createManualStep(
-                                "Drain the node, move the file that the log names to another directory, and restart "
-                                        + component + ".")));
-            case VERSION_TOO_OLD ->
-                Optional.of(Cause.onHost(
-                        CauseKind.MEMBER_VERSION,
-                        host,
-                        component + " is older than the version that wrote its data",
-                        quoteLog(),
-                        NextStep.createManualStep(
-                                "Configure the version that the cluster last ran, then start " + component + ".")));
+            case UNUSABLE_CHECKPOINT -> {
+                var step = NextStep.createManualStep(
+                        "Drain the node, move the file that the log names to another directory, and restart kubelet.");
+                yield describeExit(CauseKind.KUBELET_DOWN, "exits because it cannot use a checkpoint file", step);
+            }
+            case VERSION_TOO_OLD -> {
+                var step =
+                        NextStep.createManualStep("Configure the version that the cluster last ran, then start etcd.");
+                yield describeExit(CauseKind.MEMBER_VERSION, "is older than the version that wrote its data", step);
+            }
             case DAMAGED_DATA -> Optional.empty();
         });
     }
 
-    private Cause describeUnknownFlag() {
-        var flag = componentLog()
-                .findFatalMessage()
-                .map(REJECTED_FLAG::matcher)
-                .filter(Matcher::find)
-                .map(found -> found.group(1));
-        var manifest = host.manifest(component)
-                .filter(file -> flag.filter(name -> file.text().contains("--" + name + "="))
-                        .isPresent());
-        var intended = manifest.flatMap(file -> findIntendedFlag(flag.orElseThrow(), file));
-        if (intended.isEmpty()) {
-            return describeInvalidConfiguration("an unknown flag");
-        }
-        var path = manifest.orElseThrow().path();
-        // The copy is edited outside the manifest directory, because the kubelet would load sed's temporary file.
-        var copy = Path.of(path)
-                .resolveSibling("../" + component + ".yaml.new")
-                .normalize()
-                .toString();
-        var sequence = List.of(
-                List.of("cp", "-p", path, copy),
-                List.of("sed", "-i", "s/--" + flag.orElseThrow() + "=/--" + intended.get() + "=/", copy),
-                List.of("mv", copy, path),
-                RESTART_KUBELET);
-        return Cause.onHost(
-                CauseKind.INVALID_CONFIGURATION,
-                host,
-                component + " exits because " + path + " has an unknown flag",
-                quoteLog(),
-                NextStep.createHarmlessStep(
-                        "Change --" + flag.orElseThrow() + " to --" + intended.get() + ".",
-                        commands.formatSequence(host.host(), sequence)));
+    private Optional<Cause> describeExit(CauseKind kind, String reason, NextStep... steps) {
+        return Optional.of(Cause.onHost(kind, host, component + " " + reason, quoteLog(), steps));
     }
 
     /** Finds the flag that a misspelled flag stands for, among etcd's flags and the flags used on the other hosts. */
-    private Optional<String> findIntendedFlag(String misspelled, FileFacts manifest) {
-        if (component.equals(ControlPlaneComponent.ETCD) && EtcdFlags.isKnown(misspelled)) {
-            // The flag is valid in another etcd version, so it is not a misspelling of a similar flag.
+    private Optional<Cause> describeMisspelledFlag() {
+        var rejected = REJECTED_FLAG.matcher(quoteLog().toString());
+        var flag = rejected.find() ? rejected.group(1) : "";
+        var manifest = host.manifest(component).filter(file -> file.text().contains("--" + flag + "="));
+        var known = new TreeSet<>(component.equals(ETCD) ? EtcdFlags.names() : Set.<String>of());
+        // A flag that is valid in another etcd version is not a misspelling of a similar flag.
+        if (manifest.isEmpty() || (component.equals(ETCD) && EtcdFlags.isKnown(flag))) {
             return Optional.empty();
         }
-        var known = new TreeSet<>(component.equals(ControlPlaneComponent.ETCD) ? EtcdFlags.names() : Set.<String>of());
         cluster.reachableHosts().stream()
                 .flatMap(other -> other.manifest(component).stream())
                 .flatMap(file -> MANIFEST_FLAG.matcher(file.text()).results())
                 .forEach(found -> known.add(found.group(1)));
-        known.remove(misspelled);
-        return SpellingSuggester.findMostSimilarName(misspelled, known)
-                .filter(name -> !manifest.text().contains("--" + name + "="));
+        known.removeIf(name -> manifest.get().text().contains("--" + name + "="));
+        var path = manifest.get().path();
+        return SpellingSuggester.findMostSimilarName(flag, known).flatMap(intended -> {
+            var edit = RepairBuilder.buildManifestEdit(path, "s/--" + flag + "=/--" + intended + "=/");
+            var step = commands.buildRepair("Change --" + flag + " to --" + intended + ".", host, edit);
+            return describeExit(
+                    CauseKind.INVALID_CONFIGURATION, "exits because " + path + " has an unknown flag", step);
+        });
     }
 
-    private Cause describeInvalidConfiguration(String defect) {
-        return Cause.onHost(
-                        CauseKind.INVALID_CONFIGURATION,
-                        host,
-                        component + " exits because its configuration has " + defect,
-                        quoteLog(),
-                        NextStep.createInspectionStep(
-                                "Correct the setting that the log names.", formatShowConfiguration()))
-                .withAlternative(buildStartStep("Once the setting is correct, start " + component + "."));
+    private Optional<Cause> describeInvalidConfiguration(String defect) {
+        var edit = NextStep.createManualStep("Correct the setting that the log names.");
+        var start = buildStartStep("Once the setting is correct, start " + component + ".");
+        return describeExit(
+                CauseKind.INVALID_CONFIGURATION, "exits because its configuration has " + defect, edit, start);
     }
 
-    String formatShowConfiguration() {
-        return host.manifest(component)
-                .map(file -> commands.formatOnHost(host, "grep", "-Hn", "-e", "--", file.path()))
-                .orElseGet(() -> commands.formatOnHost(
-                        host,
-                        "systemctl",
-                        "cat",
-                        findSystemdUnit().orElseThrow().unit()));
-    }
-
-    private Optional<Cause> describeDeniedDataDirectory() {
+    Optional<Cause> describeDeniedDataDirectory(List<String> evidence) {
         var user = findSystemdUnit()
                 .map(found -> found.properties().getOrDefault("User", ""))
                 .filter(name -> name.matches("\\w[\\w.-]*"));
-        var directory = host.member()
-                .map(member -> member.data())
-                .filter(data -> component.equals(ControlPlaneComponent.ETCD)
-                        && componentLog().findFatalMessage().orElse("").contains(data.path()));
-        if (user.isEmpty() || directory.isEmpty()) {
-            return Optional.empty();
-        }
-        var path = directory.get().path();
-        var sequence = List.of(
-                List.of("chown", "-R", user.get() + ":", path),
-                List.of("chmod", "-R", "u+rwX", path),
-                buildStartCommand());
-        return Optional.of(Cause.onHost(
-                CauseKind.PERMISSION_DENIED,
-                host,
-                "etcd runs as the user " + user.get() + ", who cannot access the data directory",
-                quoteLog(),
-                NextStep.createHarmlessStep(
-                        "Give the directory back to that user, and start etcd.",
-                        commands.formatSequence(host.host(), sequence))));
+        var path = host.member().orElseThrow().data().path();
+        return user.map(name -> {
+            var chown = List.of("chown", "-R", name + ":", path);
+            var sequence = List.of(chown, List.of("chmod", "-R", "u+rwX", path), buildStartCommand());
+            var step = commands.buildRepair("Give the directory back to that user, and start etcd.", host, sequence);
+            var summary = "etcd runs as the user " + name + ", who cannot access the data directory";
+            return Cause.onHost(CauseKind.PERMISSION_DENIED, host, summary, evidence, step);
+        });
     }
 
     private Optional<Cause> checkForStoppedComponent() {
         if (componentState() == ComponentState.STOPPED) {
-            return findSystemdUnit()
-                    .map(found -> describeStoppedComponent(component + " is stopped", List.of(describeUnit(found))));
+            return findSystemdUnit().map(unit -> describeStoppedComponent("is stopped", List.of(describeUnit(unit))));
         }
-        return componentState() == ComponentState.FAILED
-                        && componentLog().findFatalMessage().isEmpty()
-                ? componentLog()
-                        .findLastMessage(KILLED)
-                        .map(message ->
-                                describeStoppedComponent(component + " was killed by a signal", List.of(message)))
-                : Optional.empty();
+        var log = componentLog();
+        return log.findLastMessage(KILLED)
+                .filter(_ -> componentState() == ComponentState.FAILED
+                        && log.findFatalMessage().isEmpty())
+                .map(message -> describeStoppedComponent("was killed by a signal", List.of(message)));
     }
 
-    private Cause describeStoppedComponent(String summary, List<String> evidence) {
-        boolean isKubelet = component.equals(ComponentState.KUBELET);
-        var step = buildStartStep(
-                component.equals(ControlPlaneComponent.ETCD)
-                        ? "Start etcd, which continues with the data that it has."
-                        : "Start " + component + ", unless it was stopped on purpose.");
-        return Cause.onHost(
-                isKubelet ? CauseKind.KUBELET_DOWN : CauseKind.COMPONENT_STOPPED,
-                host,
-                summary,
-                evidence,
-                isKubelet ? new HostChecks(cluster, commands, host).addStaticPodPrecaution(step) : step);
+    private Cause describeStoppedComponent(String state, List<String> evidence) {
+        var condition = component.equals(ETCD)
+                ? "which continues with the data that it has"
+                : "unless it was stopped on purpose";
+        var step = buildStartStep("Start " + component + ", " + condition + ".");
+        if (component.equals(KUBELET)) {
+            step = new HostChecks(cluster, commands, host).addStaticPodPrecaution(step);
+        }
+        var kind = component.equals(KUBELET) ? CauseKind.KUBELET_DOWN : CauseKind.COMPONENT_STOPPED;
+        return Cause.onHost(kind, host, component + " " + state, evidence, step);
     }
 
     NextStep buildStartStep(String description) {
-        return NextStep.createHarmlessStep(
-                description, commands.formatSequence(host.host(), List.of(buildStartCommand())));
+        return commands.buildRepair(description, host, List.of(buildStartCommand()));
     }
 
     private List<String> buildStartCommand() {
@@ -351,7 +264,7 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
         var evidence = new ArrayList<>(quoteLog());
         if (findSystemdUnit().isEmpty() && componentLog().findFatalMessage().isEmpty()) {
             cluster.evidenceOf(host)
-                    .logOf(ComponentState.KUBELET)
+                    .logOf(KUBELET)
                     .findLastMessage(Pattern.compile("^E\\d{4} (?!.*(?:CrashLoopBackOff|mirror pod)).*" + component))
                     .ifPresent(message -> evidence.add(
                             message.contains(START_FAILURE) ? 0 : evidence.size(), "kubelet log: " + message));
@@ -361,60 +274,37 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
                             && symptom.component().equals(component))
                     .forEach(symptom -> evidence.addAll(0, symptom.evidence()));
         }
-        return Optional.of(describeSymptom(
-                        "is not running", evidence.stream().distinct().toList())
-                .withAlternative(buildStartStep("If the reason no longer applies, start " + component + " again.")));
-    }
-
-    /** Reports a denied request in the evidence. It remains a symptom, because a wrong kubeconfig may explain it. */
-    Optional<Cause> findDeniedRequest(String symptom, List<String> evidence) {
-        return evidence.stream()
-                .flatMap(line -> DENIED_REQUEST.matcher(line).results())
-                .findFirst()
-                .map(denied -> Cause.onHost(
-                                symptomKind(),
-                                host,
-                                component + " " + symptom + ", and the user " + denied.group(1)
-                                        + " is not authorized to " + denied.group(2) + " " + denied.group(3),
-                                evidence,
-                                NextStep.createManualStep(
-                                        component.equals(ComponentState.KUBELET)
-                                                ? "Check that the hostname or --hostname-override matches the node"
-                                                        + " name in the kubelet's client certificate."
-                                                : "Restore the RBAC roles and bindings of that user. An API server"
-                                                        + " restores the default ones when it starts, unless their"
-                                                        + " autoupdate annotation is false. Since kubeadm 1.29,"
-                                                        + " super-admin.conf on the first host works without a binding."))
-                        .asSymptomOf(component, symptom));
-    }
-
-    private CauseKind symptomKind() {
-        return component.equals(ComponentState.KUBELET) ? CauseKind.KUBELET_DOWN : CauseKind.UNKNOWN;
+        return Optional.of(
+                describeSymptom("is not running", evidence.stream().distinct().toList()));
     }
 
     /** Reports a symptom, with the reason that an error in the evidence states. */
     Cause describeSymptom(String symptom, List<String> evidence) {
-        var reason = ErrorChain.findReason(evidence);
+        boolean isKubelet = component.equals(KUBELET);
+        var denial = evidence.stream()
+                .flatMap(line -> DENIED_REQUEST.matcher(line).results())
+                .map(found -> ", and the user " + found.group(1) + " is not authorized to " + found.group(2) + " "
+                        + found.group(3))
+                .findFirst();
+        var reason = denial.or(() -> ErrorChain.findReason(evidence).map(ErrorChain::toClause));
+        var advice = denial.map(_ -> isKubelet ? CHECK_NODE_NAME : ObjectChecks.RESTORE_RBAC)
+                .orElse("Correct what the error names.");
+        // A running kubelet fails mostly because of other components, so their causes come first.
+        var kind = isKubelet && !componentState().hasProcess() ? CauseKind.KUBELET_DOWN : CauseKind.UNKNOWN;
+        var summary = component + " " + symptom + reason.orElse(", and the cause is unknown");
+        var step = reason.isPresent() ? NextStep.createManualStep(advice) : buildLogStep(evidence);
+        var cause = Cause.onHost(kind, host, summary, evidence, step).asSymptomOf(component, symptom);
+        var start = buildStartStep("If the reason no longer applies, start " + component + " again.");
+        return componentState().hasProcess() ? cause : cause.withAlternative(start);
+    }
+
+    private NextStep buildLogStep(List<String> evidence) {
         // A container that was never started has no log, or only that of an earlier container.
         boolean isUnstarted = host.manifest(component).isPresent()
                 && !componentState().hasProcess()
-                && (componentLog().lines().isEmpty()
-                        || evidence.stream().anyMatch(line -> line.contains(START_FAILURE)));
-        var logged = isUnstarted
-                        && ComponentState.findUnit(host, ComponentState.KUBELET).isPresent()
-                ? ComponentState.KUBELET
-                : component;
-        return Cause.onHost(
-                        symptomKind(),
-                        host,
-                        component + " " + symptom
-                                + reason.map(ErrorChain::toClause).orElse(", and the cause is unknown"),
-                        evidence,
-                        NextStep.createInspectionStep(
-                                reason.isPresent()
-                                        ? "Correct what the error names. The log of " + logged + " has the context."
-                                        : "Read the log of " + logged + ".",
-                                commands.formatShowLog(host, logged)))
-                .asSymptomOf(component, symptom);
+                && ComponentState.findUnit(host, KUBELET).isPresent()
+                && (componentLog().lines().isEmpty() || evidence.toString().contains(START_FAILURE));
+        var logged = isUnstarted ? KUBELET : component;
+        return NextStep.createInspectionStep("Read the log of " + logged + ".", commands.formatShowLog(host, logged));
     }
 }

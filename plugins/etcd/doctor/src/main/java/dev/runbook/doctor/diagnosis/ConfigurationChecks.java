@@ -4,6 +4,7 @@ import static dev.runbook.doctor.evidence.ComponentState.KUBELET;
 import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
+import dev.runbook.api.facts.FileFacts;
 import dev.runbook.controlplane.configuration.ConfigurationFault;
 import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
 import dev.runbook.controlplane.configuration.HostConfiguration;
@@ -16,11 +17,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,8 +31,10 @@ import java.util.stream.Stream;
  * Explains the failures on a host by its configuration. A reference that does not resolve is the best explanation, and
  * a difference from the hosts that work is the second best. Healthy hosts differ too, so a difference alone is reported
  * only for the few settings that all hosts must share.
+ *
+ * @param causes all causes that were found. A host that has one is no reference for other hosts.
  */
-record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts host) {
+record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts host, List<Cause> causes) {
     private static final int MAX_FAULTS = 3;
     private static final int MAX_DIFFERENCES = 5;
 
@@ -64,12 +68,12 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     static List<Cause> explain(ClusterView cluster, ShellCommandBuilder commands, List<Cause> causes) {
         var explained = causes;
         for (var host : cluster.reachableHosts()) {
-            explained = new ConfigurationChecks(cluster, commands, host).explain(explained);
+            explained = new ConfigurationChecks(cluster, commands, host, explained).explain();
         }
         return explained;
     }
 
-    private List<Cause> explain(List<Cause> causes) {
+    private List<Cause> explain() {
         var result = new ArrayList<Cause>();
         // One wrong file often stops several components.
         var groups = causes.stream().filter(this::isExplainable).collect(Collectors.groupingBy(this::identifyFault));
@@ -88,10 +92,11 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                 .anyMatch(cause -> cause.kind() == CauseKind.DATA_DIRECTORY_CHANGED
                         && cause.hosts().contains(host.host()));
         // A run that holds the lock may be halfway through a change.
-        if (groups.isEmpty()
-                && !hasChangedDataDirectory
-                && cluster.evidenceOf(host).lock().isEmpty()) {
-            findUnreportedFault().or(this::checkSharedSettings).ifPresent(result::add);
+        if (!hasChangedDataDirectory && cluster.evidenceOf(host).lock().isEmpty()) {
+            var explained = groups.values().stream().flatMap(List::stream).toList();
+            findUnreportedFault(explained)
+                    .or(() -> checkSharedSettings().filter(_ -> groups.isEmpty()))
+                    .ifPresent(result::add);
         }
         return result;
     }
@@ -113,8 +118,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     /** Returns whether a cause only says that a component fails. */
     private static boolean isSymptom(Cause cause) {
         return cause.failure().flatMap(Cause.ComponentFailure::symptom).isPresent()
-                || cause.kind() == CauseKind.CERTIFICATE_REJECTED
-                || cause.kind() == CauseKind.API_SERVER_ENDPOINT;
+                || cause.kind() == CauseKind.CERTIFICATE_REJECTED;
     }
 
     /** Returns the component that fails. The default is the API server, which depends on all lower layers. */
@@ -125,12 +129,11 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                     .findFirst()
                     .orElse(KUBELET);
         }
-        return cause.failure()
-                .map(Cause.ComponentFailure::component)
-                .orElse(MEMBER_KINDS.contains(cause.kind()) ? ETCD : API_SERVER);
+        var fallback = MEMBER_KINDS.contains(cause.kind()) ? ETCD : API_SERVER;
+        return cause.component().isEmpty() ? fallback : cause.component();
     }
 
-    private static boolean isNodeService(String component) {
+    static boolean isNodeService(String component) {
         return component.equals(KUBELET) || HostConfiguration.RUNTIMES.contains(component);
     }
 
@@ -143,37 +146,27 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         return Stream.concat(Stream.of(component), dependencies).distinct().toList();
     }
 
-    private boolean isWorking(HostFacts on, String component) {
-        if (HostConfiguration.RUNTIMES.contains(component)) {
-            return cluster.evidenceOf(on).runtimeFailure().isEmpty();
-        }
-        return ComponentState.of(on, component).hasProcess()
-                && cluster.evidence()
-                        .services()
-                        .findSymptom(on.host(), component)
-                        .isEmpty()
-                && (!component.equals(ETCD)
-                        || on.findMemberStatusIfLeaderKnown().isPresent())
-                && (!component.equals(API_SERVER)
-                        || cluster.evidenceOf(on).apiServerFailure().isEmpty());
-    }
-
     private List<HostFacts> listWorkingPeers(String component) {
-        return cluster.reachableHosts().stream()
-                .filter(other -> !other.host().equals(host.host()) && isWorking(other, component))
+        return cluster.listWorkingHosts(component).stream()
+                .filter(other -> !other.host().equals(host.host()))
                 .filter(other ->
                         cluster.evidenceOf(other).configuration().settings().containsKey(component))
+                .toList();
+    }
+
+    /** Returns the hosts to compare with. The fault of a host may be the reason why a component seems to work there. */
+    private List<HostFacts> listReferences(String component) {
+        return listWorkingPeers(component).stream()
+                .filter(peer -> causes.stream()
+                        .noneMatch(cause -> cause.isError() && cause.hosts().contains(peer.host())))
                 .toList();
     }
 
     /** Returns whether a peer works with the same fault, which shows that the installation is merely unusual. */
     private boolean isTolerated(ConfigurationFault fault, List<HostFacts> peers) {
         // A peer whose pods are already running says nothing about whether new pods can start.
-        boolean blocksPods = isNodeService(fault.component())
-                && cluster.evidenceOf(host)
-                        .logOf(KUBELET)
-                        .findLastMessage(SANDBOX_FAILURE)
-                        .isPresent();
+        var sandboxFailure = cluster.evidenceOf(host).logOf(KUBELET).findLastMessage(SANDBOX_FAILURE);
+        boolean blocksPods = isNodeService(fault.component()) && sandboxFailure.isPresent();
         return !blocksPods
                 && peers.stream()
                         .flatMap(peer -> cluster.evidenceOf(peer).configuration().faults().stream())
@@ -226,18 +219,14 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                 .toList();
     }
 
-    private static String describeSymptom(Cause cause) {
-        return cause.failure().flatMap(Cause.ComponentFailure::symptom).orElse(cause.summary());
-    }
-
     /** Explains a failure that stands for a group of failures with the same explanation. */
     private Cause explain(Cause cause, List<Cause> group) {
         var component = findComponent(cause);
-        var differences = findDifferences(listSuspects(component), listWorkingPeers(component), cause.evidence());
+        var differences = findDifferences(listSuspects(component), listReferences(component), cause.evidence());
         var faults = findFaults(cause);
         if (!faults.isEmpty()) {
             var symptoms = group.stream()
-                    .map(each -> "Symptom: " + describeSymptom(each) + ".")
+                    .map(each -> "Symptom: " + each.describeSymptom() + ".")
                     .distinct()
                     .toList();
             // The log of a container does not say why the kubelet or the runtime fails to run it.
@@ -247,47 +236,56 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                     .filter(line -> isLogRelevant || !line.startsWith(component + " log: "))
                     .filter(line -> faults.stream().noneMatch(fault -> line.startsWith(fault.origin() + ": ")))
                     .toList();
-            var explained = describeFaults(faults, differences, concat(symptoms, details));
-            return cause.isError() ? explained : explained.asWarning();
+            return describeFaults(faults, differences, concat(symptoms, details), cause.isError());
         }
         if (differences.isEmpty()) {
             return cause;
         }
         var first = differences.getFirst();
-        var evidence = describeDifferences(differences, first.setting().file());
-        if (!isSymptom(cause)) {
-            return new Cause(
-                    cause.kind(),
-                    cause.severity(),
-                    cause.hosts(),
-                    cause.summary(),
-                    concat(cause.evidence(), evidence),
-                    cause.steps());
+        var evidence = describeDifferences(differences, first.file());
+        boolean hasCommand =
+                !isSymptom(cause) && !cause.steps().getFirst().commands().isEmpty();
+        var repair = findRepair(differences, String.join("\n", cause.evidence()), isSymptom(cause))
+                .filter(_ -> cause.isError() && !hasCommand);
+        if (!isSymptom(cause) || !first.isMajority()) {
+            return cause.withExplanation(cause.kind(), cause.summary(), concat(cause.evidence(), evidence))
+                    .withRepair(repair);
         }
-        return new Cause(
-                Collections.min(List.of(cause.kind(), CauseKind.CONFIGURATION_DIFFERS)),
-                cause.severity(),
-                cause.hosts(),
-                describeSymptom(cause) + ", and " + first.setting().name()
-                        + (first.component().equals(component) ? "" : " of " + first.component())
-                        + " differs from the hosts that work",
-                concat(evidence, cause.evidence()),
-                concat(List.of(buildAlignmentStep(first)), cause.steps()));
+        var summary = cause.describeSymptom() + ", and " + first.name()
+                + (first.component().equals(component) ? "" : " of " + first.component())
+                + " differs from the hosts that work";
+        var kind = Collections.min(List.of(cause.kind(), CauseKind.CONFIGURATION_DIFFERS));
+        return cause.withExplanation(kind, summary, concat(evidence, cause.evidence()))
+                .withComponent(component)
+                .withRepair(repair.or(() -> Optional.of(buildAlignmentStep(first))));
     }
 
-    /** Returns the differences, starting with those that the log mentions and those in the newest files. */
+    /** Repairs a difference if it is the only one that an error names, or the only one at all. */
+    private Optional<NextStep> findRepair(List<Difference> differences, String error, boolean acceptsUnnamed) {
+        var candidates = differences.stream()
+                .filter(difference -> isNamed(difference, error) || (acceptsUnnamed && differences.size() == 1))
+                // An unknown flag of etcd may be a misspelling of the flag that another difference lacks.
+                .filter(difference -> !difference.component().equals(ETCD) || differences.size() == 1)
+                .toList();
+        return candidates.size() == 1
+                ? new RepairBuilder(cluster, commands, host).align(candidates.getFirst())
+                : Optional.empty();
+    }
+
+    private static boolean isNamed(Difference difference, String error) {
+        var flag = Pattern.compile(
+                "(?<![\\w-])--?" + Pattern.quote(difference.name().replaceFirst("^--", "")) + "(?![\\w-])");
+        return flag.matcher(error).find();
+    }
+
+    /** Returns the differences from the majority first, and among them those that the log names or that are newest. */
     private List<Difference> findDifferences(List<String> components, List<HostFacts> peers, List<String> log) {
-        Predicate<Difference> isMentioned =
-                difference -> difference.setting().name().startsWith("--")
-                        && log.stream()
-                                .anyMatch(line -> line.contains(
-                                        difference.setting().name().substring(1)));
         return components.stream()
                 .flatMap(component ->
                         new PeerComparison(cluster, component, host, peers).findDifferences(_ -> true).stream())
-                .sorted(Comparator.comparing(isMentioned::test)
-                        .thenComparing(difference ->
-                                findModificationTime(difference.setting().file()))
+                .sorted(Comparator.comparing(Difference::isMajority)
+                        .thenComparing(difference -> isNamed(difference, String.join("\n", log)))
+                        .thenComparing(difference -> findModificationTime(difference.file()))
                         .reversed())
                 .toList();
     }
@@ -297,59 +295,59 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         return configuration().modified().getOrDefault(file, Instant.MAX);
     }
 
-    private Optional<Cause> findUnreportedFault() {
+    /** Finds a fault that belongs to none of the failures on the host. */
+    private Optional<Cause> findUnreportedFault(List<Cause> failures) {
+        // The names of the components that fail, and the files that explain their failures.
+        var reported = new HashSet<String>();
+        failures.forEach(cause -> reported.add(findComponent(cause)));
+        failures.forEach(cause -> findFaults(cause).forEach(fault -> reported.add(fault.origin())));
         var faults = configuration().faults().stream()
                 .filter(this::isConclusive)
+                .filter(fault -> !reported.contains(fault.origin()) && !reported.contains(fault.component()))
                 .filter(fault -> ComponentState.of(host, fault.component()) != ComponentState.STOPPED)
                 .filter(fault -> !isNodeService(fault.component()) || ComponentState.hasStaticPods(host))
-                .sorted(Comparator.comparing(fault -> isWorking(host, fault.component())))
+                .sorted(Comparator.comparing(fault -> cluster.isWorking(host, fault.component())))
                 .toList();
         return faults.stream().findFirst().map(ConfigurationFault::component).map(component -> {
-            var differences = findDifferences(List.of(component), listWorkingPeers(component), List.of());
-            return isWorking(host, component)
-                    ? describeFaults(
-                                    faults,
-                                    differences,
-                                    List.of(component
-                                            + " is still running, so the fault may only show after a restart."))
-                            .asWarning()
-                    : describeFaults(
-                            faults, differences, new ComponentChecks(cluster, commands, host, component).quoteLog());
+            var differences = findDifferences(List.of(component), listReferences(component), List.of());
+            boolean works = cluster.isWorking(host, component);
+            var evidence = works
+                    ? List.of(component + " is still running, so the fault may only show after a restart.")
+                    : new ComponentChecks(cluster, commands, host, component).quoteLog();
+            return describeFaults(faults, differences, evidence, !works);
         });
     }
 
     private Optional<Cause> checkSharedSettings() {
-        var others = cluster.reachableHosts().stream()
-                .filter(other -> !other.host().equals(host.host()))
-                .toList();
+        var others = new ArrayList<>(cluster.reachableHosts());
+        others.remove(host);
         var differences = ControlPlaneComponent.KUBERNETES_COMPONENTS.stream()
                 .filter(component -> !listWorkingPeers(component).isEmpty())
                 .flatMap(component -> new PeerComparison(cluster, component, host, others)
                         .findDifferences(SHARED.asMatchPredicate()).stream())
+                .filter(Difference::isMajority)
                 // The other components use a client CA only for their metrics.
                 .filter(difference -> difference.component().equals(API_SERVER)
-                        || !difference.setting().name().endsWith("--client-ca-file"))
+                        || !difference.name().endsWith("--client-ca-file"))
                 .toList();
-        return differences.stream()
-                .findFirst()
-                .map(first -> Cause.onHost(
-                                CauseKind.CONFIGURATION_DIFFERS,
-                                host,
-                                first.setting().name() + " of " + first.component()
-                                        + " differs from the other hosts, but must be the same on all hosts",
-                                describeDifferences(differences, first.setting().file()),
-                                buildAlignmentStep(first))
-                        .asWarning());
+        return differences.stream().findFirst().map(first -> {
+            var summary = first.name() + " of " + first.component()
+                    + " differs from the other hosts, but must be the same on all hosts";
+            var evidence = describeDifferences(differences, first.file());
+            return Cause.onHost(CauseKind.CONFIGURATION_DIFFERS, host, summary, evidence, buildAlignmentStep(first))
+                    .asWarning();
+        });
     }
 
-    private Cause describeFaults(List<ConfigurationFault> faults, List<Difference> differences, List<String> symptoms) {
+    private Cause describeFaults(
+            List<ConfigurationFault> faults, List<Difference> differences, List<String> symptoms, boolean fails) {
         var first = faults.getFirst();
+        var inFile = new ArrayList<>(differences);
+        inFile.removeIf(difference -> !difference.file().equals(first.file()));
         // If other hosts work with the same settings, the file is at fault, and not the reference to the file.
-        var lostFile = first.unusablePath()
-                .filter(_ -> differences.stream()
-                                .noneMatch(difference ->
-                                        difference.setting().file().equals(first.file()))
-                        && worksOnPeer(first));
+        var suspects = inFile.stream().map(Difference::name);
+        boolean isShared = worksOnPeer(first) && suspects.noneMatch(name -> name.startsWith("volume"));
+        var lostFile = first.unusablePath().filter(_ -> isShared);
         var file = lostFile.orElse(first.file());
         var remedy = lostFile.map(path -> "restore " + path + ", because other hosts work with the same setting")
                 .orElse(first.remedy());
@@ -362,76 +360,54 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         if (!first.setting().equals(ConfigurationFault.MANIFEST)) {
             evidence.addAll(symptoms);
         }
-        return Cause.onHost(
-                CauseKind.INVALID_CONFIGURATION,
-                host,
-                first.component() + " is misconfigured: " + first.description(),
-                evidence,
-                buildStep(NextStep.fromHint(remedy).description(), first.component(), file));
+        var summary = first.component() + " is misconfigured: " + first.description();
+        var step = buildStep(NextStep.fromHint(remedy).description(), first.component(), file);
+        // The restart of a member that still works could cost the quorum.
+        boolean canEdit = lostFile.isEmpty() && (fails || !first.component().equals(ETCD));
+        var edit = findRepair(inFile, first.description(), true).filter(_ -> canEdit);
+        var cause = Cause.onHost(CauseKind.INVALID_CONFIGURATION, host, summary, evidence, step)
+                .withComponent(first.component())
+                .withRepair(
+                        new RepairBuilder(cluster, commands, host).unmask(first).or(() -> edit));
+        return fails ? cause : cause.asWarning();
     }
 
     private boolean worksOnPeer(ConfigurationFault fault) {
         var own = configuration().find(fault.component(), fault.setting());
-        return own.isPresent()
-                && listWorkingPeers(fault.component()).stream()
-                        .map(peer -> cluster.evidenceOf(peer).configuration())
-                        .anyMatch(other ->
-                                other.find(fault.component(), fault.setting()).equals(own));
+        return listWorkingPeers(fault.component()).stream()
+                .map(peer -> cluster.evidenceOf(peer).configuration().find(fault.component(), fault.setting()))
+                .anyMatch(theirs -> own.isPresent() && theirs.equals(own));
     }
 
     private List<String> describeDifferences(List<Difference> differences, String file) {
-        var lines = new ArrayList<>(differences.stream()
-                .limit(MAX_DIFFERENCES)
-                .map(Difference::describe)
-                .toList());
+        var lines = new ArrayList<String>();
+        differences.stream().limit(MAX_DIFFERENCES).forEach(difference -> lines.add(difference.describe()));
         if (differences.size() > MAX_DIFFERENCES) {
             lines.add("Differences that are not shown: " + (differences.size() - MAX_DIFFERENCES) + ".");
         }
-        Stream.concat(
-                        Stream.of(file),
-                        differences.stream()
-                                .limit(1)
-                                .map(difference -> difference.setting().file()))
-                .distinct()
-                .filter(configuration().modified()::containsKey)
-                .forEach(path -> lines.add(path + " was changed at " + findModificationTime(path) + "."));
+        if (configuration().modified().containsKey(file)) {
+            lines.add(file + " was changed at " + findModificationTime(file) + ".");
+        }
         return lines;
     }
 
     private NextStep buildAlignmentStep(Difference difference) {
-        return buildStep(
-                "Unless the difference is intended, make "
-                        + difference.setting().file() + " agree with "
-                        + difference.peers().getFirst()
-                        + ". Keep the host's own names and addresses, and a copy of any key that you replace.",
-                difference.component(),
-                difference.setting().file());
+        var instruction = "Unless the difference is intended, make " + difference.file() + " agree with "
+                + difference.peers().getFirst()
+                + ". Keep the host's own names and addresses, and a copy of any key that you replace.";
+        return buildStep(instruction, difference.component(), difference.file());
     }
 
     private NextStep buildStep(String instruction, String component, String file) {
-        if (host.manifest(component)
-                .filter(manifest -> manifest.path().equals(file))
-                .isPresent()) {
-            return NextStep.createInspectionStep(
-                    instruction + " The kubelet restarts the pod when its manifest changes.",
-                    commands.formatOnHost(host, "cat", "-n", file));
+        if (host.manifest(component).map(FileFacts::path).equals(Optional.of(file))) {
+            return NextStep.createManualStep(instruction + " The kubelet restarts the pod when " + file + " changes.");
         }
-        var readers = Stream.concat(
-                        Stream.of(component),
-                        configuration().faults().stream()
-                                .filter(fault -> fault.origin().equals(file))
-                                .map(ConfigurationFault::component))
-                .distinct()
-                .collect(Collectors.joining(", "));
-        var description =
-                instruction + (file.contains("/systemd/") ? " Then reload systemd, and restart " : " Then restart ")
-                        + readers + ".";
-        // The file may contain a key, so the command only lists its directory, which may hold an earlier version.
-        return configuration().modified().containsKey(file)
-                ? NextStep.createInspectionStep(
-                        description,
-                        commands.formatOnHost(host, "ls", "-lt", file.substring(0, file.lastIndexOf('/') + 1)))
-                : NextStep.createManualStep(description);
+        var readers = new LinkedHashSet<>(List.of(component));
+        configuration().faults().stream()
+                .filter(fault -> fault.origin().equals(file))
+                .forEach(fault -> readers.add(fault.component()));
+        var restart = file.contains("/systemd/") ? " Then reload systemd, and restart " : " Then restart ";
+        return NextStep.createManualStep(instruction + restart + String.join(", ", readers) + ".");
     }
 
     private static <T> List<T> concat(List<T> first, List<T> second) {

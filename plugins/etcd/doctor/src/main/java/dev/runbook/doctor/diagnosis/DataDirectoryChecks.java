@@ -4,7 +4,6 @@ import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberConfigSource;
 import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.steps.shared.ControlPlaneComponent;
-import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,19 +88,7 @@ record DataDirectoryChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
 
     private List<List<String>> buildEdit(MemberFacts member, String file, String edit) {
         return switch (member.source()) {
-            case MemberConfigSource.StaticPodSource _ -> {
-                // The copy is edited outside the manifest directory, because the kubelet would load sed's temporary
-                // file.
-                var copy = Path.of(file)
-                        .resolveSibling("../etcd.yaml.new")
-                        .normalize()
-                        .toString();
-                yield List.of(
-                        List.of("cp", "-p", file, copy),
-                        List.of("sed", "-E", "-i", edit, copy),
-                        List.of("mv", copy, file),
-                        ComponentChecks.RESTART_KUBELET);
-            }
+            case MemberConfigSource.StaticPodSource _ -> RepairBuilder.buildManifestEdit(file, edit);
             case MemberConfigSource.SystemdUnitSource unit -> {
                 var sed = List.of("sed", "-E", "-i", edit, file);
                 yield usesOriginalFiles()

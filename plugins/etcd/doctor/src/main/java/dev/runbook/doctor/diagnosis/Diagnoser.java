@@ -121,13 +121,18 @@ public final class Diagnoser {
                         "the member pauses during the copy, no data loss"));
     }
 
+    /** Returns whether the measured latencies single out a member. */
+    public static boolean hasSlowMember(Evidence evidence) {
+        return !new LatencyChecks(new ClusterView(evidence)).findCauses().isEmpty();
+    }
+
     private static List<Cause> listUnconfirmedCauses(Evidence evidence, ShellCommandBuilder commands) {
         return new Diagnoser(evidence, commands, Duration.ZERO).buildDiagnosis().causes();
     }
 
     private Diagnosis buildDiagnosis() {
         var runs = new RunLockChecks(cluster, commands);
-        var latency = new LatencyChecks(cluster, commands);
+        var latency = new LatencyChecks(cluster);
         var found = new ArrayList<Cause>(partitions);
         found.addAll(new NetworkChecks(cluster, commands).checkFailedHosts());
         new NetworkChecks(cluster, commands).checkPeersOutsideInventory().ifPresent(found::add);
@@ -157,25 +162,16 @@ public final class Diagnoser {
             found.addAll(listUnexplainedSymptoms());
         }
         var causes = Cause.mergeAcrossHosts(ConfigurationChecks.explain(cluster, commands, found)).stream()
-                .sorted(Comparator.comparing((Cause cause) -> !cause.isError()).thenComparing(Cause::kind))
+                .sorted(Comparator.comparing((Cause cause) -> Impact.of(cause, cluster))
+                        .thenComparing(Cause::kind))
                 .toList();
         var status = determineClusterStatus(causes);
-        return new Diagnosis(
-                status,
-                formatVerdict(status),
-                cluster.evidence().addresses().keySet().stream()
-                        .map(name -> HostSummary.of(cluster, name))
-                        .toList(),
-                causes,
-                Stream.of(
-                                runs.listNotes(),
-                                certificates.listNotes(),
-                                latency.listNotes(),
-                                services.listNotes(),
-                                listClusterNotes(),
-                                new WalChecks(cluster).listNotes())
-                        .flatMap(List::stream)
-                        .toList());
+        var hosts = cluster.evidence().addresses().keySet().stream().map(name -> HostSummary.of(cluster, name));
+        var notes = new ArrayList<>(runs.listNotes());
+        Stream.of(certificates.listNotes(), latency.listNotes(), services.listNotes())
+                .forEach(notes::addAll);
+        Stream.of(listClusterNotes(), new WalChecks(cluster).listNotes()).forEach(notes::addAll);
+        return new Diagnosis(status, formatVerdict(status), hosts.toList(), causes, notes);
     }
 
     /** Returns the symptoms that are normally suppressed. They are reported only if no check has found a root cause. */
@@ -209,8 +205,7 @@ public final class Diagnoser {
         var hostChecks = new HostChecks(cluster, commands, host);
         var kubelet = new ComponentChecks(cluster, commands, host, ComponentState.KUBELET);
         boolean runtimeWorks = cluster.evidenceOf(host).runtimeFailure().isEmpty();
-        boolean hostWorks =
-                !hostChecks.hasUnusableDisk() && !hostChecks.hasWrongDate() && !certificates.blocksComponents();
+        boolean hostWorks = !hostChecks.hasUnusableDisk() && !hostChecks.hasWrongDate() && !certificates.blocks(host);
         if (ComponentState.hasStaticPods(host) && runtimeWorks) {
             kubelet.findCause()
                     .or(() -> kubelet.describeUnexplainedFailure().filter(_ -> hostWorks))
@@ -249,9 +244,7 @@ public final class Diagnoser {
         var checks = new ComponentChecks(cluster, commands, host, component);
         var apiServer = new ApiReadinessChecks(cluster, commands, host);
         if (component.equals(API_SERVER)) {
-            return checks.findCause()
-                    .or(apiServer::checkEndpoints)
-                    .or(() -> apiServer.describeSymptom().filter(_ -> canStart));
+            return checks.findCause().or(() -> apiServer.describeSymptom().filter(_ -> canStart));
         }
         boolean apiServerReady = cluster.evidenceOf(host).apiServerFailure().isEmpty()
                 && ApiServerAddress.of(host).isPresent();
@@ -310,21 +303,21 @@ public final class Diagnoser {
                         .anyMatch(host -> !cluster.hostsThatMayBeDown().contains(host));
     }
 
-    private long countApiServers() {
-        return cluster.evidence().addresses().keySet().stream()
-                .filter(name ->
-                        cluster.facts().hostsInGroup("kube_control_plane").contains(name))
-                .filter(name -> !listApiServerHostsWithUnknownAddress().contains(name))
-                .count();
+    private List<String> listCheckedApiServers() {
+        var names = new ArrayList<>(cluster.facts().hostsInGroup("kube_control_plane"));
+        names.retainAll(cluster.evidence().addresses().keySet());
+        names.removeAll(listApiServerHostsWithUnknownAddress());
+        return names;
+    }
+
+    private int countApiServers() {
+        return listCheckedApiServers().size();
     }
 
     private long countReadyApiServers() {
-        return cluster.reachableHosts().stream()
-                .filter(host ->
-                        cluster.facts().hostsInGroup("kube_control_plane").contains(host.host()))
-                .filter(host -> ApiServerAddress.of(host).isPresent()
-                        && cluster.evidenceOf(host).apiServerFailure().isEmpty())
-                .count();
+        var ready = listCheckedApiServers().stream()
+                .filter(name -> !cluster.listHostsWithoutApi().contains(name));
+        return ready.filter(cluster.facts().hosts()::containsKey).count();
     }
 
     private Diagnosis.ClusterStatus determineClusterStatus(List<Cause> causes) {
@@ -357,23 +350,22 @@ public final class Diagnoser {
                 || ClusterView.hasTimedOut(host)
                 || MemberDiagnostics.hasUnreadableMember(host)
                 || (ComponentState.of(host, ETCD).hasProcess()
-                        && !certificates.blocksComponents()
+                        && !certificates.blocks(host)
                         && MemberDiagnostics.checkForPermanentlyUnreachableMember(host)
                                 .isPresent());
     }
 
     private String formatVerdict(Diagnosis.ClusterStatus status) {
-        var counts = "Members with a leader: " + cluster.healthyHosts().size() + " of "
-                + (cluster.members().isEmpty()
-                        ? cluster.countVoters()
-                        : cluster.members().size()) + "."
-                + (countApiServers() == 0
-                        ? ""
-                        : " API servers ready: " + countReadyApiServers() + " of " + countApiServers() + ".")
-                + services.describeSkippedChecks()
-                        .filter(_ -> status != Diagnosis.ClusterStatus.OUTAGE)
-                        .map(text -> " " + text)
-                        .orElse("");
+        int members = cluster.members().isEmpty()
+                ? cluster.countVoters()
+                : cluster.members().size();
+        var counts = "Members with a leader: " + cluster.healthyHosts().size() + " of " + members + ".";
+        if (countApiServers() > 0) {
+            counts += " API servers ready: " + countReadyApiServers() + " of " + countApiServers() + ".";
+        }
+        if (status != Diagnosis.ClusterStatus.OUTAGE) {
+            counts += services.describeSkippedChecks().map(text -> " " + text).orElse("");
+        }
         return switch (status) {
             case HEALTHY -> "Healthy: no problem was found. " + counts;
             case AT_RISK -> "At risk: the cluster works, but needs attention. " + counts;

@@ -4,24 +4,20 @@ import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.HostQueryResult.FileSystemInfo;
 import dev.runbook.api.model.MissingMount;
-import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.doctor.evidence.HostEvidence;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.DefragTempFileCheck;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks the layers of a host that all its components depend on: the login, the disks, the clock and the runtime. */
@@ -39,13 +35,10 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
 
     List<Cause> findCauses() {
         if (host.identity().uid() != 0) {
-            return List.of(Cause.onHost(
-                    CauseKind.SSH_FAILED,
-                    host,
-                    "the host cannot be examined without root",
-                    List.of("The login user is " + host.identity().user() + "."),
-                    NextStep.createManualStep(
-                            "Set `ansible_become: true` for the host in the inventory, or log in as root.")));
+            var summary = "the host cannot be examined without root";
+            var evidence = List.of("The login user is " + host.identity().user() + ".");
+            var advice = "Set `ansible_become: true` for the host in the inventory, or log in as root.";
+            return List.of(Cause.onHost(CauseKind.SSH_FAILED, host, summary, evidence, advice));
         }
         var causes = new ArrayList<>(checkDisks());
         checkClock().ifPresent(causes::add);
@@ -100,13 +93,9 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
         return host.problems().stream()
                 .filter(problem ->
                         List.of("unreadable", "client-url-unreachable").contains(problem.code()))
-                .map(problem -> Cause.onHost(
-                                CauseKind.UNKNOWN,
-                                host,
-                                "a check could not be completed",
-                                List.of(problem.summary()),
-                                NextStep.fromHint(problem.next()))
-                        .asWarning())
+                .map(problem -> Cause.fromProblem(CauseKind.UNKNOWN, problem.asWarning())
+                        .withExplanation(
+                                CauseKind.UNKNOWN, "a check could not be completed", List.of(problem.summary())))
                 .toList();
     }
 
@@ -123,28 +112,20 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
                 ? NextStep.createManualStep(
                         "Do not mount the disk while etcd is running, because the disk would hide the files that etcd"
                                 + " uses. Find out whether the disk or the current directory has the right data.")
-                : NextStep.createHarmlessStep(
-                        "Mount the disk, then run doctor again.",
-                        commands.formatOnHost(host, mount.buildMountCommand().toArray(String[]::new)));
-        return Cause.onHost(
-                CauseKind.DISK_NOT_MOUNTED,
-                host,
-                "the disk of the data directory is not mounted",
-                List.of(mount.source() + " lists " + mount.mountPoint() + ", but nothing is mounted there."),
-                step);
+                : commands.buildRepair(
+                        "Mount the disk, then run doctor again.", host, List.of(mount.buildMountCommand()));
+        var summary = "the disk of the data directory is not mounted";
+        var evidence = List.of(mount.source() + " lists " + mount.mountPoint() + ", but nothing is mounted there.");
+        return Cause.onHost(CauseKind.DISK_NOT_MOUNTED, host, summary, evidence, step);
     }
 
     private Optional<Cause> checkDisk(FileSystemInfo disk) {
         if (disk.readOnly()) {
-            return Optional.of(Cause.onHost(
-                    CauseKind.DISK_READ_ONLY,
-                    host,
-                    "the file system " + disk.mountPoint() + " is mounted read-only",
-                    quoteFatalMessage().toList(),
-                    NextStep.createInspectionStep(
-                            "Look for disk errors in the kernel log. Repair the file system before you remount it as"
-                                    + " writable.",
-                            commands.formatPipeline(host, List.of("dmesg"), "tail -n 40"))));
+            var summary = "the file system " + disk.mountPoint() + " is mounted read-only";
+            var step = NextStep.createInspectionStep(
+                    "Look for disk errors in the kernel log. Repair the file system before you remount it as writable.",
+                    commands.formatPipeline(host, List.of("dmesg"), "tail -n 40"));
+            return Optional.of(Cause.onHost(CauseKind.DISK_READ_ONLY, host, summary, quoteFatalMessage(), step));
         }
         if (disk.totalInodes() > 0 && disk.freeInodes() < MIN_FREE_INODES) {
             var figures = disk.freeInodes() + " of " + disk.totalInodes() + " inodes are free.";
@@ -164,30 +145,22 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
     }
 
     private Cause describeFullDisk(FileSystemInfo disk, String state, String figures, List<String> duOptions) {
-        var leftover = host.member()
-                .flatMap(member -> DefragTempFileCheck.checkForLeftoverTempFiles(host.host(), member.data()))
-                .map(Problem::summary);
-        var du = Stream.of(List.of("du", "-x"), duOptions, List.of(disk.mountPoint()))
-                .flatMap(List::stream)
-                .toList();
         var unused = new TreeMap<>(cluster.storageOf(host).leftovers());
         unused.keySet().removeIf(path -> !findDiskOf(path).equals(Optional.of(disk)));
-        return Cause.onHost(
-                        CauseKind.DISK_FULL,
-                        host,
-                        "the file system " + disk.mountPoint() + " " + state,
-                        Stream.of(
-                                        Stream.of(figures),
-                                        describeUnusedFiles(unused),
-                                        leftover.stream(),
-                                        quoteFatalMessage())
-                                .flatMap(Function.identity())
-                                .toList(),
-                        buildCleanupStep(unused.keySet()).stream().toArray(NextStep[]::new))
-                .withAlternative(NextStep.createInspectionStep(
-                        "Find what fills the disk, then delete it or grow the file system. Do not delete etcd's"
-                                + " database or WAL files, or a directory that contains ONLY-COPY.",
-                        commands.formatPipeline(host, du, "sort -rh | head -n 20")));
+        var evidence = new ArrayList<>(List.of(figures));
+        evidence.addAll(describeUnusedFiles(unused));
+        host.member()
+                .flatMap(member -> DefragTempFileCheck.checkForLeftoverTempFiles(host.host(), member.data()))
+                .ifPresent(problem -> evidence.add(problem.summary()));
+        evidence.addAll(quoteFatalMessage());
+        var du = Stream.of(List.of("du", "-x"), duOptions, List.of(disk.mountPoint()));
+        var search = NextStep.createInspectionStep(
+                "Find what fills the disk, then delete it or grow the file system. Do not delete etcd's"
+                        + " database or WAL files, or a directory that contains ONLY-COPY.",
+                commands.formatPipeline(host, du.flatMap(List::stream).toList(), "sort -rh | head -n 20"));
+        var summary = "the file system " + disk.mountPoint() + " " + state;
+        return Cause.onHost(CauseKind.DISK_FULL, host, summary, evidence, search)
+                .withRepair(buildCleanupStep(unused.keySet()));
     }
 
     private Optional<FileSystemInfo> findDiskOf(String path) {
@@ -196,19 +169,18 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
                 .max(Comparator.comparingInt(disk -> disk.mountPoint().length()));
     }
 
-    private static Stream<String> describeUnusedFiles(Map<String, Long> sizes) {
-        return sizes.entrySet().stream()
-                .collect(Collectors.groupingBy(
-                        file -> file.getKey()
-                                .replaceFirst("[^/.]*((?:\\.\\w+)?\\.broken)$", "*$1")
-                                .replaceFirst("/tmp\\d+$", "/tmp*"),
-                        TreeMap::new,
-                        Collectors.summarizingLong(Map.Entry::getValue)))
-                .entrySet()
-                .stream()
-                .map(group -> "etcd never removes " + group.getKey() + ": "
-                        + CountFormatter.format(group.getValue().getCount(), "file") + " with "
-                        + ByteSizeFormatter.format(group.getValue().getSum()) + ".");
+    private static List<String> describeUnusedFiles(Map<String, Long> sizes) {
+        var groups = new TreeMap<String, LongSummaryStatistics>();
+        sizes.forEach((path, size) -> {
+            var pattern =
+                    path.replaceFirst("[^/.]*((?:\\.\\w+)?\\.broken)$", "*$1").replaceFirst("/tmp\\d+$", "/tmp*");
+            groups.computeIfAbsent(pattern, _ -> new LongSummaryStatistics()).accept(size);
+        });
+        var lines = new ArrayList<String>();
+        groups.forEach((pattern, files) ->
+                lines.add("etcd never removes " + pattern + ": " + CountFormatter.format(files.getCount(), "file")
+                        + " with " + ByteSizeFormatter.format(files.getSum()) + "."));
+        return lines;
     }
 
     private Optional<NextStep> buildCleanupStep(Set<String> unused) {
@@ -232,18 +204,17 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
                 commands.formatSequence(host.host(), List.of(find))));
     }
 
-    private Stream<String> quoteFatalMessage() {
-        return cluster.etcdLogOf(host).findFatalMessage().map(message -> "etcd log: " + message).stream();
+    private List<String> quoteFatalMessage() {
+        var fatal = cluster.etcdLogOf(host).findFatalMessage();
+        return fatal.map(message -> List.of("etcd log: " + message)).orElse(List.of());
     }
 
     /** Returns the offset from the median of all clocks, including the controller's, so that no clock is trusted. */
     private Duration computeClockSkew() {
-        var offsets = Stream.concat(
-                        Stream.of(Duration.ZERO),
-                        cluster.reachableHosts().stream()
-                                .map(other -> cluster.evidenceOf(other).clockOffset()))
-                .sorted()
-                .toList();
+        var offsets = new ArrayList<>(List.of(Duration.ZERO));
+        cluster.reachableHosts()
+                .forEach(other -> offsets.add(cluster.evidenceOf(other).clockOffset()));
+        offsets.sort(Comparator.naturalOrder());
         var median = Stream.of(offsets.get(offsets.size() / 2), offsets.get((offsets.size() - 1) / 2))
                 .min(Comparator.comparing(Duration::abs))
                 .orElseThrow();
@@ -255,73 +226,43 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
         if (skew.abs().compareTo(SKEW_WARNING) <= 0) {
             return Optional.empty();
         }
-        var cause = Cause.onHost(
-                CauseKind.CLOCK_SKEW,
-                host,
-                "the clock is wrong",
-                List.of("The clock is " + skew.abs().toSeconds() + " s " + (skew.isNegative() ? "behind" : "ahead of")
-                        + " the other clocks."),
-                NextStep.createInspectionStep(
-                        "Check the time synchronization, and correct the clock. Certificates and leases depend on the"
-                                + " time.",
-                        commands.formatOnHost(host, "timedatectl", "status")));
+        var direction = skew.isNegative() ? "behind" : "ahead of";
+        var evidence = List.of("The clock is " + skew.abs().toSeconds() + " s " + direction + " the other clocks.");
+        var advice =
+                "Check the time synchronization, and correct the clock. Certificates and leases depend on the time.";
+        var cause = Cause.onHost(CauseKind.CLOCK_SKEW, host, "the clock is wrong", evidence, advice);
         return Optional.of(skew.abs().compareTo(SKEW_ERROR) > 0 ? cause : cause.asWarning());
     }
 
     private Cause describeRuntimeFailure(HostEvidence.RuntimeFailure failure) {
         var summary = "the container runtime is not responding";
         if (failure.unit().isEmpty()) {
-            return Cause.onHost(
-                    CauseKind.RUNTIME_DOWN,
-                    host,
-                    summary,
-                    List.of(failure.error()),
-                    NextStep.createManualStep(
-                            "Start the container runtime. No systemd unit of containerd, CRI-O or cri-dockerd was"
-                                    + " found."));
+            var advice = "Start the container runtime. No systemd unit of containerd, CRI-O or cri-dockerd was found.";
+            return Cause.onHost(CauseKind.RUNTIME_DOWN, host, summary, List.of(failure.error()), advice);
         }
-        var unit = failure.unit().get();
         var fatal = failure.log().findFatalMessage();
+        var evidence = new ArrayList<>(
+                List.of(ComponentChecks.describeUnit(failure.unit().get())));
+        fatal.ifPresent(message -> evidence.add("runtime log: " + message));
+        var restart = List.of("systemctl", "restart", failure.unit().get().unit());
         var step = fatal.isPresent()
-                ? NextStep.createInspectionStep(
-                        "Fix the error in the log of the runtime, then start the runtime.",
-                        commands.formatOnHost(host, "journalctl", "--no-pager", "-n", "50", "-u", unit.unit()))
-                : NextStep.createHarmlessStep(
-                        "Restart the runtime. Running containers keep running.",
-                        commands.formatOnHost(host, "systemctl", "restart", unit.unit()));
-        return Cause.onHost(
-                CauseKind.RUNTIME_DOWN,
-                host,
-                summary,
-                Stream.concat(
-                                Stream.of(ComponentChecks.describeUnit(unit)),
-                                fatal.map(message -> "runtime log: " + message).stream())
-                        .toList(),
-                addStaticPodPrecaution(step));
+                ? NextStep.createManualStep("Correct what the log of the runtime names, then start the runtime.")
+                : commands.buildRepair("Restart the runtime. Running containers keep running.", host, List.of(restart));
+        return Cause.onHost(CauseKind.RUNTIME_DOWN, host, summary, evidence, addStaticPodPrecaution(step));
     }
 
     private Cause describeStrayManifest(HostEvidence.StrayManifest stray) {
-        var parent = Objects.requireNonNull(Path.of(stray.manifestPath()).getParent())
-                .resolve("..")
-                .normalize();
-        var move = List.of("mv", "-b", stray.path(), parent + "/");
-        var cost = stray.component() + " may restart on the host, no data loss";
-        var step = stray.identical()
-                ? new NextStep(
-                        "Move the copy out of the manifest directory. Change one host at a time.",
-                        List.of(commands.formatSequence(host.host(), List.of(move))),
-                        cost)
-                : new NextStep(
-                        "Check that " + stray.manifestPath()
-                                + " is the right manifest, then move the other file away. Change one host at a time.",
-                        List.of(commands.formatSequence(host.host(), List.of(move, ComponentChecks.RESTART_KUBELET))),
-                        cost);
-        return Cause.onHost(
-                CauseKind.STRAY_MANIFEST,
-                host,
-                "two manifests define the " + stray.component() + " pod, and the kubelet may run either one",
-                List.of(stray.path() + (stray.identical() ? " is a copy of " : " differs from ") + stray.manifestPath()
-                        + "."),
-                step);
+        var move = List.of("mv", "-b", stray.path(), stray.manifestPath().replaceFirst("[^/]+/[^/]+$", ""));
+        var sequence = stray.identical() ? List.of(move) : List.of(move, ComponentChecks.RESTART_KUBELET);
+        var advice = stray.identical()
+                ? "Move the copy out of the manifest directory."
+                : "Check that " + stray.manifestPath() + " is the right manifest, then move the other file away.";
+        var step = new NextStep(
+                advice + " Change one host at a time.",
+                List.of(commands.formatSequence(host.host(), sequence)),
+                stray.component() + " may restart on the host, no data loss");
+        var summary = "two manifests define the " + stray.component() + " pod, and the kubelet may run either one";
+        var evidence = stray.path() + (stray.identical() ? " is a copy of " : " differs from ") + stray.manifestPath();
+        return Cause.onHost(CauseKind.STRAY_MANIFEST, host, summary, List.of(evidence + "."), step);
     }
 }

@@ -1,5 +1,8 @@
 package dev.runbook.doctor.diagnosis;
 
+import static dev.runbook.doctor.evidence.ComponentState.KUBELET;
+import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
+
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberFacts;
@@ -7,7 +10,6 @@ import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.etcd.config.startup.EtcdVersion;
 import dev.runbook.steps.shared.ApiServerAddress;
-import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.EtcdServerBinary;
 import dev.runbook.steps.shared.MemberDiagnostics;
 import java.util.Optional;
@@ -34,17 +36,9 @@ public record HostSummary(
     static HostSummary of(ClusterView cluster, String name) {
         var host = cluster.facts().hosts().get(name);
         if (host == null) {
-            return new HostSummary(
-                    name,
-                    "failed",
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty());
+            var none = Optional.<String>empty();
+            var unknown = Optional.<Long>empty();
+            return new HostSummary(name, "failed", none, none, none, none, none, none, unknown, unknown);
         }
         var evidence = cluster.evidenceOf(host);
         boolean hasPods = ComponentState.hasStaticPods(host);
@@ -52,10 +46,8 @@ public record HostSummary(
                 name,
                 OK,
                 Optional.of(evidence.runtimeFailure().isPresent() ? "down" : OK).filter(_ -> hasPods),
-                describeComponentState(ComponentState.of(host, ComponentState.KUBELET), OK)
-                        .filter(_ -> hasPods),
-                describeComponentState(
-                        ComponentState.of(host, ControlPlaneComponent.ETCD), describeRunningMember(host)),
+                describeComponentState(ComponentState.of(host, KUBELET), OK).filter(_ -> hasPods),
+                describeComponentState(ComponentState.of(host, ETCD), describeRunningMember(host)),
                 ApiServerAddress.of(host).map(_ -> evidence.apiServerFailure().isPresent() ? "not ready" : OK),
                 host.member()
                         .flatMap(MemberFacts::liveVersion)

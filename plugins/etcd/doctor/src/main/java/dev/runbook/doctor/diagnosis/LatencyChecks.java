@@ -2,6 +2,7 @@ package dev.runbook.doctor.diagnosis;
 
 import dev.runbook.cluster.health.HealthIndicator;
 import dev.runbook.cluster.health.MemberHealth;
+import dev.runbook.controlplane.facts.HostFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
  * Finds slow members. A measurement of a few seconds is noisy, so a value above its limit is a cause only if the other
  * members are much faster, or if it is far above the limit.
  */
-record LatencyChecks(ClusterView cluster, ShellCommandBuilder commands) {
+record LatencyChecks(ClusterView cluster) {
     /** A factor of four in latency spans two buckets of etcd's histograms. A difference of one bucket may be noise. */
     private static final int LATENCY_FACTOR = 4;
 
@@ -29,58 +30,40 @@ record LatencyChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     List<Cause> findCauses() {
         return cluster.evidence().measurements().stream()
+                .filter(member -> cluster.facts().hosts().containsKey(member.host()))
                 .flatMap(member -> checkMember(member).stream())
                 .toList();
     }
 
     private Optional<Cause> checkMember(MemberHealth member) {
-        var hosts = List.of(member.host());
+        var host = cluster.facts().of(member.host());
         // CPU starvation also raises the latencies of the disk and the network.
         if (isOutlier(member, HealthIndicator.PROCESSOR_WAIT, CPU_WAIT_FACTOR)) {
-            return Optional.of(Cause.onHosts(
-                    CauseKind.CPU_STARVATION,
-                    hosts,
-                    "etcd does not get enough CPU time",
-                    formatComparisonWithOtherMembers(member, HealthIndicator.PROCESSOR_WAIT),
-                    NextStep.createInspectionStep(
-                            "Find the processes that use the CPU, and check etcd's cgroup for a CPU limit.",
-                            commands.formatAsLoginUser(member.host(), "top", "-b", "-n", "1"))));
+            var evidence = formatComparisonWithOtherMembers(member, HealthIndicator.PROCESSOR_WAIT);
+            var advice = "Find the processes that use the CPU, and check etcd's cgroup for a CPU limit.";
+            return Optional.of(Cause.onHost(
+                    CauseKind.CPU_STARVATION, host, "etcd does not get enough CPU time", evidence, advice));
         }
-        if (isOutlier(member, HealthIndicator.FSYNC_MEDIAN, LATENCY_FACTOR)
-                || isFarAboveLimit(member, HealthIndicator.FSYNC_MEDIAN)) {
-            return Optional.of(
-                    describeSlowDisk(hosts, formatComparisonWithOtherMembers(member, HealthIndicator.FSYNC_MEDIAN)));
-        }
-        return Stream.of(HealthIndicator.FSYNC, HealthIndicator.COMMIT)
-                .filter(indicator -> isFarAboveLimit(member, indicator) && isOutlier(member, indicator, LATENCY_FACTOR))
+        return Stream.of(HealthIndicator.FSYNC_MEDIAN, HealthIndicator.FSYNC, HealthIndicator.COMMIT)
+                // A high percentile is noisier than the median, so it must meet both conditions.
+                .filter(indicator -> indicator == HealthIndicator.FSYNC_MEDIAN
+                        ? isFarAboveLimit(member, indicator) || isOutlier(member, indicator, LATENCY_FACTOR)
+                        : isFarAboveLimit(member, indicator) && isOutlier(member, indicator, LATENCY_FACTOR))
                 .findFirst()
-                .map(indicator -> describeSlowDisk(hosts, formatComparisonWithOtherMembers(member, indicator)))
-                .or(() -> checkNetwork(member));
+                .map(indicator -> describeSlowDisk(host, formatComparisonWithOtherMembers(member, indicator)))
+                .or(() -> Optional.of(HealthIndicator.ROUND_TRIP)
+                        .filter(indicator -> isOutlier(member, indicator, LATENCY_FACTOR))
+                        .map(indicator -> Cause.onHost(
+                                CauseKind.SLOW_NETWORK,
+                                host,
+                                "the network to the other members is slow",
+                                formatComparisonWithOtherMembers(member, indicator),
+                                "Check the link for congestion and packet loss.")));
     }
 
-    private Optional<Cause> checkNetwork(MemberHealth member) {
-        if (!isOutlier(member, HealthIndicator.ROUND_TRIP, LATENCY_FACTOR)) {
-            return Optional.empty();
-        }
-        return Optional.of(Cause.onHosts(
-                CauseKind.SLOW_NETWORK,
-                List.of(member.host()),
-                "the network to the other members is slow",
-                formatComparisonWithOtherMembers(member, HealthIndicator.ROUND_TRIP),
-                NextStep.createInspectionStep(
-                        "Check the link for congestion and packet loss.",
-                        commands.formatAsLoginUser(member.host(), "ip", "-s", "link"))));
-    }
-
-    Cause describeSlowDisk(List<String> hosts, List<String> evidence) {
-        return Cause.onHosts(
-                CauseKind.SLOW_DISK,
-                hosts,
-                "the disk is too slow for etcd",
-                evidence,
-                NextStep.createInspectionStep(
-                        "Check for other processes that write to the disk, and for an I/O limit on the volume.",
-                        commands.formatAsLoginUser(hosts.getFirst(), "vmstat", "1", "5")));
+    static Cause describeSlowDisk(HostFacts host, List<String> evidence) {
+        var advice = "Check for other processes that write to the disk, and for an I/O limit on the volume.";
+        return Cause.onHost(CauseKind.SLOW_DISK, host, "the disk is too slow for etcd", evidence, advice);
     }
 
     private static boolean isFarAboveLimit(MemberHealth member, HealthIndicator indicator) {

@@ -9,6 +9,7 @@ import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.doctor.evidence.ComponentState;
+import dev.runbook.doctor.evidence.ServiceObservation.MemberFileFault;
 import dev.runbook.etcd.config.startup.EtcdFlags;
 import dev.runbook.steps.rolling.MemberWithOutdatedVersion;
 import dev.runbook.steps.shared.ApiServerAddress;
@@ -45,6 +46,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                         && cause.kind() != CauseKind.MEMBER_VERSION))
                 .or(this::checkVersion)
                 .or(this::checkMemberData)
+                .or(this::checkFilesOfRunningMember)
                 .or(() -> startup)
                 .or(this::checkConfigurationReadable);
     }
@@ -67,10 +69,33 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                         host,
                         "--force-new-cluster is set, so etcd removes all other members at its next start",
                         List.of(),
-                        NextStep.createInspectionStep(
-                                "Remove the setting, which may also be the variable ETCD_FORCE_NEW_CLUSTER. Do not"
-                                        + " start or restart the member before that.",
-                                createEtcdComponentChecks().formatShowConfiguration())));
+                        "Remove the setting, which may also be the variable ETCD_FORCE_NEW_CLUSTER. Do not"
+                                + " start or restart the member before that."));
+    }
+
+    private Optional<Cause> checkFilesOfRunningMember() {
+        var faults = cluster.evidence().services().stream(MemberFileFault.class).toList();
+        var own = faults.stream()
+                .filter(fault -> fault.host().equals(host.host()))
+                .findFirst();
+        if (own.isEmpty() || cluster.dataStateOf(host) != ClusterView.MemberDataState.INTACT) {
+            return Optional.empty();
+        }
+        var evidence = List.of(own.get().description());
+        if (own.get().lacksPermission()) {
+            return createEtcdComponentChecks().describeDeniedDataDirectory(evidence);
+        }
+        var step = cluster.healthyHosts().size() - faults.size() >= cluster.quorumSize()
+                ? buildRejoinStep()
+                : new NextStep(
+                        "Too few other members could restart. Copy the open database now. The copy contains all Secrets,"
+                                + " and can be restored with -e skip_hash_check=true.",
+                        List.of(commands.formatSaveOutput(
+                                host, List.of("sh", "-c", QuorumChecks.PRINT_OPEN_DATABASE), "rescued.db")),
+                        "the member pauses during the copy, no data loss");
+        var summary = "etcd is running, but could not restart with its data files";
+        return Optional.of(Cause.onHost(
+                CauseKind.MEMBER_DATA_LOST, host, summary, evidence, step.withPrefix("Do not restart etcd.")));
     }
 
     private Optional<Cause> checkConfigurationReadable() {
@@ -78,17 +103,13 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 ? host.problems().stream()
                         .filter(Problem::isError)
                         .findFirst()
+                        // The hint of that problem is written for a plan.
                         .map(problem -> Cause.onHost(
-                                        CauseKind.INVALID_CONFIGURATION,
-                                        host,
-                                        problem.summary(),
-                                        List.of(),
-                                        // The hint of that problem is written for a plan.
+                                        CauseKind.INVALID_CONFIGURATION, host, problem.summary(), List.of())
+                                .withAlternative(NextStep.fromHint(
                                         problem.code().equals("member-config")
-                                                ? NextStep.createManualStep(
-                                                        "Correct the manifest or the unit of etcd, then run doctor"
-                                                                + " again.")
-                                                : NextStep.fromHint(problem.next()))
+                                                ? "correct the manifest or the unit of etcd, then run doctor again"
+                                                : problem.next()))
                                 .withComponent(ETCD))
                 : Optional.empty();
     }
@@ -293,8 +314,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 .or(() -> log.findLastMessage(CERTIFICATE_ERROR).map(this::describeRejectedCertificate))
                 .or(() -> log.findLastMessage(SLOW_SYNC)
                         .filter(_ -> host.memberStatus().isEmpty() && isReachableOnPeerPort() && cluster.hasQuorum())
-                        .map(message -> new LatencyChecks(cluster, commands)
-                                .describeSlowDisk(List.of(host.host()), List.of("etcd log: " + message))))
+                        .map(message -> LatencyChecks.describeSlowDisk(host, List.of("etcd log: " + message))))
                 .or(this::describeUnresponsiveMember);
     }
 
@@ -312,18 +332,12 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
     }
 
     private Cause describeRejectedCertificate(String message) {
-        var file = host.member().orElseThrow().flags().get("peer-cert-file");
-        var description = "Compare the issuer and the names of the peer certificate with those on the other hosts.";
         return Cause.onHost(
                 CauseKind.CERTIFICATE_REJECTED,
                 host,
                 "the member has no leader, and certificates are rejected on its connections",
                 List.of("etcd log: " + message),
-                file == null
-                        ? NextStep.createManualStep(description)
-                        : NextStep.createInspectionStep(
-                                description,
-                                commands.formatOnHost(host, "openssl", "x509", "-noout", "-text", "-in", file)));
+                "Compare the issuer and the names of the peer certificate with those on the other hosts.");
     }
 
     private Optional<Cause> describeUnresponsiveMember() {

@@ -28,15 +28,14 @@ record MembershipChecks(ClusterView cluster, ShellCommandBuilder commands) {
     List<Cause> findCauses() {
         var causes = new ArrayList<>(compareWithInventory());
         if (cluster.hasQuorum()) {
-            listMembersOutsideInventory().forEach(entry -> causes.add(describeMemberWithoutHost(entry)));
+            listMembersOutsideInventory().stream()
+                    .map(this::describeMemberWithoutHost)
+                    .filter(cause -> cause.kind() != CauseKind.MEMBER_WITHOUT_HOST || !hasReplacementHost())
+                    .forEach(causes::add);
             cluster.reachableHosts().stream()
                     .filter(MemberDiagnostics::isLearner)
                     .forEach(host -> checkLearner(host).ifPresent(causes::add));
             checkMixedVersions().ifPresent(causes::add);
-            if (causes.stream().anyMatch(cause -> cause.kind() == CauseKind.MEMBER_WITHOUT_HOST)
-                    && hasReplacementHost()) {
-                causes.removeIf(cause -> cause.kind() == CauseKind.MEMBER_WITHOUT_HOST);
-            }
         }
         return causes;
     }
@@ -56,16 +55,16 @@ record MembershipChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 && cluster.facts().hostsInGroup("kube_control_plane").stream()
                         .allMatch(name ->
                                 ApiServerFacts.of(cluster.facts().of(name)).isPresent());
-        return cluster.status().stream()
+        var membership = cluster.status()
                 .map(status -> new ClusterMembership(
                         "the member list",
                         Optional.of(status.clusterId()),
                         status.members(),
                         status.apiServers(),
-                        List.of()))
-                .flatMap(membership -> new InventoryConsistencyCheck(
-                                membership, cluster.facts(), Set.copyOf(cluster.failedHosts()))
-                        .findProblems().stream())
+                        List.of()));
+        return membership.stream()
+                .map(list -> new InventoryConsistencyCheck(list, cluster.facts(), Set.copyOf(cluster.failedHosts())))
+                .flatMap(check -> check.findProblems().stream())
                 .filter(problem -> INVENTORY_CODES.contains(problem.code())
                         || (problem.code().equals("api-server-not-in-inventory")
                                 && seesAllApiServers
@@ -97,25 +96,19 @@ record MembershipChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var evidence =
                 List.of("The member list contains " + entry.id() + " at " + String.join(", ", entry.peerUrls()) + ".");
         if (cluster.respondsToPeers(entry)) {
-            return Cause.inCluster(
-                            CauseKind.INVENTORY_MISMATCH,
-                            name + " is running on a host that is not in the inventory",
-                            evidence,
-                            NextStep.createManualStep("Add the member's host to the etcd group of the inventory."))
+            var summary = name + " is running on a host that is not in the inventory";
+            var step = NextStep.createManualStep("Add the member's host to the etcd group of the inventory.");
+            return Cause.inCluster(CauseKind.INVENTORY_MISMATCH, summary, evidence, step)
                     .asWarning();
         }
-        return Cause.inCluster(
-                CauseKind.MEMBER_WITHOUT_HOST,
-                name
-                        + (entry.isUnstarted()
-                                ? " was added, but has never started"
-                                : " does not respond, and has no host in the inventory"),
-                evidence,
-                NextStep.createHarmlessStep(
-                        entry.isUnstarted()
-                                ? "Unless the member is being added right now, remove it."
-                                : "If the member's host is gone for good, remove the member.",
-                        commands.formatApply("remove-member", "member=" + entry.id())));
+        var state = entry.isUnstarted()
+                ? " was added, but has never started"
+                : " does not respond, and has no host in the inventory";
+        var advice = entry.isUnstarted()
+                ? "Unless the member is being added right now, remove it."
+                : "If the member's host is gone for good, remove the member.";
+        var step = NextStep.createHarmlessStep(advice, commands.formatApply("remove-member", "member=" + entry.id()));
+        return Cause.inCluster(CauseKind.MEMBER_WITHOUT_HOST, name + state, evidence, step);
     }
 
     private Optional<Cause> checkLearner(HostFacts host) {
@@ -148,14 +141,12 @@ record MembershipChecks(ClusterView cluster, ShellCommandBuilder commands) {
         if (older.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(Cause.onHosts(
-                        CauseKind.MEMBER_VERSION,
-                        ClusterView.toNames(older),
-                        "the member runs an older minor version than etcd " + newest.orElseThrow(),
-                        List.of("The member runs etcd "
-                                + findRunningVersion(older.getFirst()).orElseThrow() + "."),
-                        buildUpgradeStep(newest.orElseThrow()))
-                .asWarning());
+        var summary = "the member runs an older minor version than etcd " + newest.orElseThrow();
+        var evidence = List.of(
+                "The member runs etcd " + findRunningVersion(older.getFirst()).orElseThrow() + ".");
+        var step = buildUpgradeStep(newest.orElseThrow());
+        var cause = Cause.onHosts(CauseKind.MEMBER_VERSION, ClusterView.toNames(older), summary, evidence, step);
+        return Optional.of(cause.asWarning());
     }
 
     /** Builds the upgrade to a version that a member already runs. That member provides the image or the binaries. */

@@ -6,10 +6,12 @@ import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Checks the connections from the controller to the hosts, and between the members. */
@@ -31,15 +33,12 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .filter(url -> cluster.failedHosts().stream().noneMatch(host -> cluster.isUrlOfHost(url, host)))
                 .map(url -> "--initial-cluster lists " + url + ", which responds.")
                 .toList();
-        return evidence.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Cause.inCluster(
-                        CauseKind.INVENTORY_MISMATCH,
-                        "members are running on hosts that were not examined",
-                        evidence,
-                        NextStep.createManualStep(
-                                "Add those hosts to the etcd group of the inventory, then run doctor again."
-                                        + " Do not restore the cluster, because those members may have quorum.")));
+        var summary = "members are running on hosts that were not examined";
+        var step =
+                NextStep.createManualStep("Add those hosts to the etcd group of the inventory, then run doctor again."
+                        + " Do not restore the cluster, because those members may have quorum.");
+        return Optional.of(Cause.inCluster(CauseKind.INVENTORY_MISMATCH, summary, evidence, step))
+                .filter(_ -> !evidence.isEmpty());
     }
 
     private Cause describeFailedHost(String host) {
@@ -49,36 +48,25 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
         entry.ifPresent(member ->
                 evidence.add("The member " + (cluster.respondsToPeers(member) ? "responds" : "does not respond")
                         + " to its peers at " + String.join(", ", member.peerUrls()) + "."));
+        var hosts = List.of(host);
         if (!cluster.hostsThatMayBeDown().contains(host)) {
-            return Cause.onHosts(
-                    CauseKind.SSH_FAILED,
-                    List.of(host),
-                    !failure.code().equals("unreachable") || cluster.hasRespondingPeerPort(host)
-                            ? "the host is up, but cannot be examined over SSH"
-                            : "the host cannot be examined over SSH",
-                    evidence,
-                    NextStep.fromHint(failure.next()));
+            boolean isUp = !failure.code().equals("unreachable") || cluster.hasRespondingPeerPort(host);
+            var summary = "the host " + (isUp ? "is up, but " : "") + "cannot be examined over SSH";
+            return Cause.onHosts(CauseKind.SSH_FAILED, hosts, summary, evidence, NextStep.fromHint(failure.next()));
         }
         if (cluster.hasQuorum()
                 && cluster.etcdHostNames().contains(host)
                 && cluster.membersWithoutReachableHost().isEmpty()) {
-            return Cause.onHosts(
-                            CauseKind.INVENTORY_MISMATCH,
-                            List.of(host),
-                            "the host is unreachable, and is no longer a member of the cluster",
-                            evidence,
-                            NextStep.createManualStep(
-                                    "Remove the host from the inventory, or start it and run doctor again."))
+            var summary = "the host is unreachable, and is no longer a member of the cluster";
+            var step =
+                    NextStep.createManualStep("Remove the host from the inventory, or start it and run doctor again.");
+            return Cause.onHosts(CauseKind.INVENTORY_MISMATCH, hosts, summary, evidence, step)
                     .asWarning();
         }
-        var cause = Cause.onHosts(
-                CauseKind.HOST_UNREACHABLE,
-                List.of(host),
-                "the host is unreachable",
-                evidence,
-                NextStep.createInspectionStep(
-                        "Check the power, the network and the SSH settings of the host.",
-                        commands.formatAsLoginUser(host, "uptime")));
+        var check = NextStep.createInspectionStep(
+                "Check the power, the network and the SSH settings of the host.",
+                commands.formatAsLoginUser(host, "uptime"));
+        var cause = Cause.onHosts(CauseKind.HOST_UNREACHABLE, hosts, "the host is unreachable", evidence, check);
         return entry.filter(_ -> cluster.hasQuorum())
                 .map(member -> cause.withAlternative(NextStep.createHarmlessStep(
                         "If the host is gone for good, remove its member, and then remove the host from the inventory.",
@@ -91,18 +79,13 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var blocked = findBlockedConnections();
         var causes = new ArrayList<Cause>();
         while (!blocked.isEmpty()) {
-            var suspect = cluster.reachableHosts().stream()
-                    .max(Comparator.<HostFacts>comparingLong(host -> blocked.stream()
-                                    .filter(link -> link.involves(host))
-                                    .count())
-                            .thenComparing(
-                                    host -> host.findMemberStatusIfLeaderKnown().isEmpty())
-                            .thenComparing(host ->
-                                    blocked.stream().anyMatch(link -> link.to().equals(host))))
-                    .orElseThrow();
-            causes.add(describePartition(
-                    suspect,
-                    blocked.stream().filter(link -> link.involves(suspect)).toList()));
+            Function<HostFacts, List<BlockedConnection>> linksOf =
+                    host -> blocked.stream().filter(link -> link.involves(host)).toList();
+            var byBlame = Comparator.comparing(linksOf.andThen(List::size))
+                    .thenComparing(host -> host.findMemberStatusIfLeaderKnown().isEmpty())
+                    .thenComparing(host -> blocked.stream().anyMatch(link -> host.equals(link.to())));
+            var suspect = Collections.max(cluster.reachableHosts(), byBlame);
+            causes.add(describePartition(suspect, linksOf.apply(suspect)));
             blocked.removeIf(link -> link.involves(suspect));
         }
         return causes;
@@ -134,24 +117,15 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         link -> link.to().host() + " at " + link.url(),
                         LinkedHashMap::new,
                         Collectors.mapping(link -> link.from().host(), Collectors.joining(", "))));
-        return Cause.onHost(
-                CauseKind.NETWORK_PARTITION,
-                host,
-                "the network blocks connections between this member and its peers",
-                sourcesByTarget.entrySet().stream()
-                        .map(entry -> entry.getValue() + " cannot reach " + entry.getKey()
-                                + ", although that member is listening.")
-                        .toList(),
-                NextStep.createInspectionStep(
-                                "Find the route or the firewall rule that blocks the peer port, and remove it.", "")
-                        .withCommands(List.of(
-                                commands.formatSequence(
-                                        host.host(), List.of(List.of("ip", "route"), List.of("ip", "rule"))),
-                                commands.formatOnHost(
-                                        host,
-                                        "sh",
-                                        "-c",
-                                        "iptables-save || nft list ruleset || echo no firewall rules could be"
-                                                + " listed"))));
+        var evidence = new ArrayList<String>();
+        sourcesByTarget.forEach(
+                (to, from) -> evidence.add(from + " cannot reach " + to + ", although that member is listening."));
+        var routes = commands.formatSequence(host.host(), List.of(List.of("ip", "route"), List.of("ip", "rule")));
+        var rules = "iptables-save || nft list ruleset || echo no firewall rules could be listed";
+        var advice = "Find the route or the firewall rule that blocks the peer port, and remove it.";
+        var step = NextStep.createInspectionStep(advice, routes)
+                .withCommands(List.of(routes, commands.formatOnHost(host, "sh", "-c", rules)));
+        var summary = "the network blocks connections between this member and its peers";
+        return Cause.onHost(CauseKind.NETWORK_PARTITION, host, summary, evidence, step);
     }
 }

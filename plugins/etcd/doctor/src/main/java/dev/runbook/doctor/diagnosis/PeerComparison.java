@@ -2,6 +2,7 @@ package dev.runbook.doctor.diagnosis;
 
 import dev.runbook.controlplane.configuration.ComponentSetting;
 import dev.runbook.controlplane.facts.HostFacts;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,11 +19,29 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
 
     private static final Pattern ADDRESS = Pattern.compile("\\d+(?:\\.\\d+){3}|[0-9a-fA-F]*(?::[0-9a-fA-F]*){2,7}");
 
-    /** A setting that differs. At least one side has the setting, and {@code theirs} is from the first peer. */
+    /**
+     * A setting that differs. At least one side has the setting, and {@code theirs} is from the first peer.
+     *
+     * @param isMajority whether at least half of the hosts agree with the peers. Only then may their setting be copied.
+     * @param wanted the value of the peers with this host's address, or empty if there is no such value
+     */
     record Difference(
-            String component, Optional<ComponentSetting> own, Optional<ComponentSetting> theirs, List<String> peers) {
+            String component,
+            Optional<ComponentSetting> own,
+            Optional<ComponentSetting> theirs,
+            List<String> peers,
+            boolean isMajority,
+            Optional<String> wanted) {
         ComponentSetting setting() {
             return own.or(() -> theirs).orElseThrow();
+        }
+
+        String name() {
+            return setting().name();
+        }
+
+        String file() {
+            return setting().file();
         }
 
         String describe() {
@@ -85,11 +104,24 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
                         && !peers.stream().allMatch(peer -> isEquivalent(name, first, peer)))) {
             return Optional.empty();
         }
-        var identical = peers.stream()
-                .filter(peer -> findValue(peer, name).equals(findValue(first, name)))
-                .toList();
-        return Optional.of(
-                new Difference(component, find(host, name), find(first, name), ClusterView.toNames(identical)));
+        var theirs = findValue(first, name);
+        var identical = peers.stream().filter(peer -> findValue(peer, name).equals(theirs));
+        var voters = new ArrayList<>(cluster.reachableHosts());
+        voters.removeIf(other -> listSettings(cluster, other, component).isEmpty());
+        boolean isMissing = find(host, name).isEmpty();
+        long votes = voters.stream()
+                .filter(other -> isMissing ? find(other, name).isPresent() : isEquivalent(name, first, other))
+                .count();
+        var wanted = find(first, name)
+                .map(setting -> setting.formatValue().replace(addressOf(first), addressOf(host)))
+                .filter(value -> normalize(host, value).equals(normalize(first, theirs.orElseThrow())));
+        var names = identical.map(HostFacts::host).toList();
+        return Optional.of(new Difference(
+                component, find(host, name), find(first, name), names, 2 * votes >= voters.size(), wanted));
+    }
+
+    private String addressOf(HostFacts on) {
+        return cluster.evidence().addresses().getOrDefault(on.host(), on.host());
     }
 
     private Optional<ComponentSetting> find(HostFacts on, String name) {
@@ -114,12 +146,9 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
         var names = Stream.of(hostname, on.host(), hostname.replaceFirst("\\..*", ""))
                 .map(Pattern::quote)
                 .collect(Collectors.joining("|"));
+        Predicate<String> isOwn = word -> configuration.hasAddress(word) || word.equals(addressOf(on));
         var text = ADDRESS.matcher(value)
-                .replaceAll(found -> configuration.hasAddress(found.group())
-                                || found.group()
-                                        .equals(cluster.evidence().addresses().get(on.host()))
-                        ? "<address>"
-                        : found.group())
+                .replaceAll(found -> isOwn.test(found.group()) ? "<address>" : found.group())
                 .replaceAll("(?i)(?<![a-z0-9])(?:" + names + ")(?![a-z0-9])", "<host>");
         return Stream.of(text.split(",", -1)).sorted().toList();
     }

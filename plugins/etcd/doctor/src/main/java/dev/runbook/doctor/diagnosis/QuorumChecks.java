@@ -43,7 +43,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
      * consistent. A snapshot cannot be used, because etcd 3.5.16 never finishes sending a snapshot of a deleted
      * database.
      */
-    private static final String PRINT_OPEN_DATABASE = "pid=$(pidof etcd) && db=$(find \"/proc/$pid/fd\" -lname"
+    static final String PRINT_OPEN_DATABASE = "pid=$(pidof etcd) && db=$(find \"/proc/$pid/fd\" -lname"
             + " \"*/snap/db*\") && trap \"kill -CONT $pid\" EXIT HUP INT && kill -STOP $pid && cat \"$db\"";
 
     /**

@@ -1,6 +1,5 @@
 package dev.runbook.doctor.diagnosis;
 
-import dev.runbook.api.model.Severity;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.doctor.evidence.HostEvidence.HeldLock;
@@ -48,14 +47,13 @@ record RunLockChecks(ClusterView cluster, ShellCommandBuilder commands) {
      * services are down.
      */
     List<Cause> findCauses(boolean servicesAreDown) {
-        return Stream.concat(
-                        groupLockedHostsByRun().values().stream()
-                                .filter(locked -> servicesAreDown || !isActive(locked))
-                                .map(locked ->
-                                        isActive(locked) ? describeActiveRun(locked) : describeUnfinishedRun(locked)),
-                        groupHostsByAbandonedRun().entrySet().stream()
-                                .map(run -> describeAbandonedRun(run.getKey(), run.getValue())))
-                .toList();
+        var causes = new ArrayList<Cause>();
+        groupLockedHostsByRun().values().stream()
+                .filter(locked -> servicesAreDown || !isActive(locked))
+                .forEach(locked ->
+                        causes.add(isActive(locked) ? describeActiveRun(locked) : describeUnfinishedRun(locked)));
+        groupHostsByAbandonedRun().forEach((run, hosts) -> causes.add(describeAbandonedRun(run, hosts)));
+        return causes;
     }
 
     private Map<String, List<HostFacts>> groupHostsByAbandonedRun() {
@@ -71,19 +69,12 @@ record RunLockChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     private Cause describeAbandonedRun(String run, List<HostFacts> hosts) {
         var first = hosts.getFirst();
-        return Cause.onHosts(
-                CauseKind.UNFINISHED_RUN,
-                ClusterView.toNames(hosts),
-                "run " + run + " replaced the data and did not finish, and its locks were released",
-                List.of("The data from before the run is in "
-                        + RecoverySource.findDataOfAbandonedRun(first)
-                                .orElseThrow()
-                                .folder() + "."),
-                new NextStep(
-                        "Roll the run back.",
-                        List.of(commands.formatSubcommand(
-                                List.of("rollback", run), List.of("--from-node", first.host()))),
-                        "the hosts get their original data back"));
+        var data = RecoverySource.findDataOfAbandonedRun(first).orElseThrow();
+        var summary = "run " + run + " replaced the data and did not finish, and its locks were released";
+        var evidence = List.of("The data from before the run is in " + data.folder() + ".");
+        var command = commands.formatSubcommand(List.of("rollback", run), List.of("--from-node", first.host()));
+        var step = new NextStep("Roll the run back.", List.of(command), "the hosts get their original data back");
+        return Cause.onHosts(CauseKind.UNFINISHED_RUN, ClusterView.toNames(hosts), summary, evidence, step);
     }
 
     List<String> listNotes() {
@@ -122,33 +113,24 @@ record RunLockChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 ? List.<String>of()
                 : List.of("--from-node", withPlan.get().host());
         var resume = List.of(commands.formatSubcommand(List.of("resume", run), options));
-        List<NextStep> steps;
+        var hosts = ClusterView.toNames(locked);
+        var summary = "run " + run + " did not finish, and still holds the locks";
+        var cause = Cause.onHosts(CauseKind.UNFINISHED_RUN, hosts, summary, describeLock(lock));
         if (withPlan.isEmpty()) {
-            steps = List.of(NextStep.createHarmlessStep(
+            return cause.withAlternative(NextStep.createHarmlessStep(
                     "Release the locks. The run stopped before it changed anything.",
-                    commands.formatSubcommand(List.of("unlock"), ClusterView.toNames(locked))));
-        } else if (locked.stream().anyMatch(host -> lockOnHost(host).committed())) {
-            steps = List.of(new NextStep(
-                    "Finish the run, which has passed its commit step.",
-                    resume,
-                    "the remaining steps of the run's plan"));
-        } else {
-            steps = List.of(
-                    new NextStep(
-                            "Roll the run back.",
-                            List.of(commands.formatSubcommand(List.of("rollback", run), options)),
-                            "services that the run has changed may restart; the hosts get their original data back"),
-                    new NextStep(
-                            "If the run should still take effect, finish it.",
-                            resume,
-                            "the remaining steps of the run's plan"));
+                    commands.formatSubcommand(List.of("unlock"), hosts)));
         }
-        return new Cause(
-                CauseKind.UNFINISHED_RUN,
-                Severity.ERROR,
-                ClusterView.toNames(locked),
-                "run " + run + " did not finish, and still holds the locks",
-                describeLock(lock),
-                steps);
+        var cost = "the remaining steps of the run's plan";
+        if (locked.stream().anyMatch(host -> lockOnHost(host).committed())) {
+            return cause.withAlternative(
+                    new NextStep("Finish the run, which has passed its commit step.", resume, cost));
+        }
+        var rollback = new NextStep(
+                "Roll the run back.",
+                List.of(commands.formatSubcommand(List.of("rollback", run), options)),
+                "services that the run has changed may restart; the hosts get their original data back");
+        return cause.withAlternative(rollback)
+                .withAlternative(new NextStep("If the run should still take effect, finish it.", resume, cost));
     }
 }

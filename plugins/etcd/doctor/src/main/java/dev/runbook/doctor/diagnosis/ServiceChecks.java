@@ -2,23 +2,25 @@ package dev.runbook.doctor.diagnosis;
 
 import static dev.runbook.doctor.evidence.ComponentState.KUBELET;
 import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
-import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
-import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.doctor.evidence.ServiceEvidence;
+import dev.runbook.doctor.evidence.ServiceObservation.ControllerFault;
 import dev.runbook.doctor.evidence.ServiceObservation.DryRunWrite;
 import dev.runbook.doctor.evidence.ServiceObservation.EndpointRequest;
 import dev.runbook.doctor.evidence.ServiceObservation.ObservedLease;
+import dev.runbook.doctor.evidence.ServiceObservation.RequiredWebhook;
 import dev.runbook.doctor.evidence.ServiceObservation.RunningProcess;
 import dev.runbook.doctor.evidence.ServiceObservation.SkippedCheck;
+import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -53,47 +55,66 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
         if (!cluster.hasQuorum() || !cluster.alarms().isEmpty()) {
             return List.of();
         }
-        var causes = new ArrayList<>(admission().findWebhookCauses());
-        if (areAllApiServersReady()) {
+        var causes = new ArrayList<>(known);
+        causes.addAll(admission().findWebhookCauses());
+        // A load balancer may send some requests to the API server that has failed.
+        if (cluster.listHostsWithoutApi().isEmpty() || isEndpointDown()) {
             checkEndpoint().ifPresent(causes::add);
         }
-        boolean pathWorks = causes.stream().noneMatch(Cause::isError);
-        var explained = known.stream()
-                .filter(Cause::isError)
-                .flatMap(cause -> cause.hosts().stream())
-                .toList();
         for (var host : cluster.reachableHosts()) {
-            if (!explained.contains(host.host())) {
-                causes.addAll(checkHost(host, pathWorks));
-            }
+            checkComponent(host, KUBELET, causes).ifPresent(causes::add);
+            ControlPlaneComponent.ALL.forEach(
+                    name -> checkComponent(host, name, causes).ifPresent(causes::add));
         }
-        if (Stream.concat(known.stream(), causes.stream()).noneMatch(Cause::isError)) {
-            streamExpiredLeases().map(this::describeExpiredLease).forEach(causes::add);
-        }
-        // Check policies last, because an error would suppress the checks of writes and Leases.
+        causes.addAll(new ObjectChecks(cluster, commands).findCauses(this::shouldWork));
+        var unexplained = streamExpiredLeases().filter(lease -> !isExplained(lease, causes));
+        causes.addAll(unexplained.map(this::describeExpiredLease).toList());
         admission().checkPolicies().ifPresent(causes::add);
-        return causes;
-    }
-
-    private boolean areAllApiServersReady() {
-        return cluster.hostsThatMayBeDown().isEmpty()
-                && cluster.facts().hostsInGroup("kube_control_plane").stream()
-                        .flatMap(name ->
-                                Stream.ofNullable(cluster.facts().hosts().get(name)))
-                        .allMatch(host -> ApiServerFacts.of(host).isPresent()
-                                && cluster.evidenceOf(host).apiServerFailure().isEmpty());
+        return causes.subList(known.size(), causes.size());
     }
 
     /** Returns whether requests fail in a way that makes the scheduler and the controller manager lose their Leases. */
     boolean isRequestPathBroken() {
-        return isEndpointDown() || admission().findWebhookCauses().stream().anyMatch(Cause::isError);
+        return isEndpointDown() || admission().blocksLeases();
+    }
+
+    /** Returns whether a component has a leader, and no symptom that is a more direct sign than its unfinished work. */
+    private boolean shouldWork(String component) {
+        return !isRequestPathBroken()
+                && streamExpiredLeases().noneMatch(lease -> lease.component().equals(component))
+                && !services().has(Symptom.class, sign -> !sign.dependsOnApi() && component.equals(sign.component()));
+    }
+
+    /** Returns whether a cause is in the component or in a layer below it. A kubelet does not affect direct checks. */
+    private static boolean isExplained(HostFacts host, String component, boolean isDirect, List<Cause> causes) {
+        return causes.stream()
+                .filter(cause -> cause.isError() && cause.hosts().contains(host.host()))
+                .anyMatch(cause -> cause.component().equals(component)
+                        || !(cause.concernsController()
+                                || (isDirect && cause.component().equals(KUBELET))));
+    }
+
+    private boolean isExplained(ObservedLease lease, List<Cause> causes) {
+        return causes.stream().anyMatch(Cause::isError)
+                && (isTakeoverExpected(lease)
+                        || isRequestPathBroken()
+                        || lacksPermission(lease.component())
+                        || streamHostsWith(lease.component())
+                                .allMatch(host -> isExplained(host, lease.component(), false, causes)));
+    }
+
+    private Stream<HostFacts> streamHostsWith(String component) {
+        return cluster.reachableHosts().stream()
+                .filter(host -> ComponentState.of(host, component) != ComponentState.NOT_CONFIGURED);
+    }
+
+    private boolean lacksPermission(String name) {
+        return services().has(ControllerFault.class, it -> it.lacksPermission() && name.equals(it.controller()));
     }
 
     private List<EndpointRequest> listFailedEndpointRequests() {
         return services().stream(EndpointRequest.class)
-                .filter(request -> request.error()
-                        .filter(CREDENTIAL_ERROR.asPredicate().negate())
-                        .isPresent())
+                .filter(request -> request.error().isPresent() && !isCredentialError(request.error()))
                 .toList();
     }
 
@@ -102,87 +123,58 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
         return failed > 0 && failed == services().stream(EndpointRequest.class).count();
     }
 
-    private boolean isEndpointMisnamed() {
-        return listFailedEndpointRequests().stream()
-                .allMatch(request -> request.error().orElseThrow().contains("x509: certificate is valid for"));
+    private String describeEndpointFailure() {
+        var errors = listFailedEndpointRequests().stream().flatMap(request -> request.error().stream());
+        return isEndpointDown() && errors.allMatch(error -> error.contains("x509: certificate is valid for"))
+                ? MISNAMED_ENDPOINT
+                : "the control plane endpoint does not respond";
     }
 
     private Optional<Cause> checkEndpoint() {
         var failed = listFailedEndpointRequests();
-        if (failed.isEmpty()) {
-            return Optional.empty();
+        var evidence = new LinkedHashSet<String>();
+        failed.forEach(
+                request -> evidence.add(request.url() + ": " + request.error().orElseThrow()));
+        var summary = describeEndpointFailure();
+        var hosts = List.<String>of();
+        var advice = "If the listed names belong to an API server of this cluster, add the name of the endpoint to"
+                + " certSANs, and issue apiserver.crt again on every host. A renewal keeps the old names. Otherwise,"
+                + " point the endpoint to this cluster.";
+        if (!summary.equals(MISNAMED_ENDPOINT)) {
+            summary += ErrorChain.findReason(List.copyOf(evidence))
+                    .map(ErrorChain::toClause)
+                    .orElse("");
+            var servers =
+                    cluster.listWorkingHosts(API_SERVER).stream().flatMap(host -> ApiServerAddress.of(host).stream());
+            advice =
+                    "Repair the load balancer, the virtual IP address or the DNS record of the endpoint. The API servers"
+                            + " are ready at "
+                            + servers.map(ApiServerAddress::url).collect(Collectors.joining(", ")) + ".";
         }
-        var evidence = Stream.concat(
-                        failed.stream()
-                                .map(request ->
-                                        request.url() + ": " + request.error().orElseThrow()),
-                        services().stream(EndpointRequest.class)
-                                .filter(request -> request.error().isEmpty())
-                                .limit(1)
-                                .map(request -> request.url() + " responds to " + request.host() + "."))
-                .distinct()
-                .toList();
-        if (isEndpointDown() && isEndpointMisnamed()) {
-            return Optional.of(Cause.inCluster(
-                    CauseKind.ENDPOINT_DOWN,
-                    MISNAMED_ENDPOINT,
-                    evidence,
-                    NextStep.createManualStep(
-                            "If the listed names belong to an API server of this cluster, add the name of the"
-                                    + " endpoint to certSANs, and issue apiserver.crt again on every host. A"
-                                    + " renewal keeps the old names. Otherwise, point the endpoint to this"
-                                    + " cluster.")));
+        if (!isEndpointDown()) {
+            hosts = failed.stream().map(EndpointRequest::host).toList();
+            advice = "The endpoint responds to other hosts. Check the server in the host's admin.conf, and the host's"
+                    + " name resolution, routes and firewall.";
         }
-        return Optional.of(Cause.onHosts(
-                CauseKind.ENDPOINT_DOWN,
-                isEndpointDown()
-                        ? List.of()
-                        : failed.stream().map(EndpointRequest::host).toList(),
-                "the control plane endpoint does not respond"
-                        + ErrorChain.findReason(evidence)
-                                .map(ErrorChain::toClause)
-                                .orElse(""),
-                evidence,
-                NextStep.createManualStep(
-                        isEndpointDown()
-                                ? "Repair the load balancer, the virtual IP address or the DNS record of the"
-                                        + " endpoint. The API servers are ready at "
-                                        + cluster.reachableHosts().stream()
-                                                .flatMap(host -> ApiServerAddress.of(host).stream())
-                                                .map(ApiServerAddress::url)
-                                                .collect(Collectors.joining(", "))
-                                        + "."
-                                : "Check the server in the host's admin.conf, and the host's name resolution,"
-                                        + " routes and firewall.")));
+        var step = NextStep.createManualStep(advice);
+        return Optional.of(Cause.onHosts(CauseKind.ENDPOINT_DOWN, hosts, summary, List.copyOf(evidence), step))
+                .filter(_ -> !failed.isEmpty());
     }
 
-    /** Reports the failing components of a host. A failing kubelet, member or API server explains the later ones. */
-    private List<Cause> checkHost(HostFacts host, boolean pathWorks) {
-        var causes = new ArrayList<Cause>();
-        for (var component : Stream.concat(Stream.of(KUBELET), ControlPlaneComponent.ALL.stream())
-                .toList()) {
-            // CertificateChecks reports an expired admin.conf, which explains the failure of every request.
-            if (component.equals(API_SERVER) && hasExpiredKubeconfig(host)) {
-                continue;
-            }
-            // ApiReadinessChecks decides whether an API server that is not ready is a consequence of etcd's state.
-            if (component.equals(API_SERVER)
-                    && cluster.evidenceOf(host).apiServerFailure().isPresent()) {
-                break;
-            }
-            var symptom = services()
-                    .findSymptom(host.host(), component)
-                    .filter(found -> !found.dependsOnApi() || (pathWorks && areAllApiServersReady()))
-                    .map(found -> describeSymptom(host, component, found.summary(), found.evidence()));
-            var cause = component.equals(API_SERVER) && pathWorks
-                    ? checkWrites(host).or(() -> symptom)
-                    : symptom;
-            cause.ifPresent(causes::add);
-            if (cause.isPresent() && List.of(KUBELET, ETCD, API_SERVER).contains(component)) {
-                break;
-            }
+    private Optional<Cause> checkComponent(HostFacts host, String component, List<Cause> causes) {
+        boolean lacksApi = cluster.evidenceOf(host).apiServerFailure().isPresent();
+        // ApiReadinessChecks reports an API server that is not ready, and CertificateChecks an expired admin.conf.
+        if ((lacksApi && ControlPlaneComponent.KUBERNETES_COMPONENTS.contains(component))
+                || (component.equals(API_SERVER) && hasExpiredKubeconfig(host))) {
+            return Optional.empty();
         }
-        return causes;
+        return findRejectedWrite(host)
+                .filter(_ -> component.equals(API_SERVER) && !isEndpointDown())
+                .or(() -> services().findSymptom(host.host(), component))
+                .filter(symptom ->
+                        !symptom.dependsOnApi() || !(lacksApi || isRequestPathBroken() || lacksPermission(component)))
+                .filter(symptom -> !isExplained(host, component, !symptom.dependsOnApi(), causes))
+                .map(symptom -> describeSymptom(host, symptom));
     }
 
     private boolean hasExpiredKubeconfig(HostFacts host) {
@@ -204,69 +196,76 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .toList();
     }
 
-    private Optional<Cause> checkWrites(HostFacts host) {
-        return admission().listFailedWrites().stream()
-                .filter(write -> write.host().equals(host.host()))
-                .findFirst()
-                .map(write -> describeSymptom(
-                        host,
-                        API_SERVER,
-                        hasCredentialError(write)
-                                ? "cannot be used with the host's admin.conf"
-                                : "is ready but rejects writes",
-                        List.of(AdmissionChecks.describe(write))));
+    /** Finds a failed write. AdmissionChecks reports those that name a webhook. */
+    private Optional<Symptom> findRejectedWrite(HostFacts host) {
+        for (var write : admission().listFailedWrites()) {
+            var error = AdmissionChecks.describe(write);
+            if (write.host().equals(host.host())
+                    && !services().has(RequiredWebhook.class, webhook -> AdmissionChecks.names(error, webhook))) {
+                var summary = isCredentialError(write.error())
+                        ? "cannot be used with the host's admin.conf"
+                        : "is ready but rejects writes";
+                return Optional.of(new Symptom(host.host(), API_SERVER, summary, error));
+            }
+        }
+        return Optional.empty();
     }
 
-    private static boolean hasCredentialError(DryRunWrite write) {
-        return write.error().filter(CREDENTIAL_ERROR.asPredicate()).isPresent();
+    private static boolean isCredentialError(Optional<String> error) {
+        return error.filter(CREDENTIAL_ERROR.asPredicate()).isPresent();
     }
 
-    private Cause describeSymptom(HostFacts host, String component, String summary, List<String> evidence) {
+    private Cause describeSymptom(HostFacts host, Symptom symptom) {
+        var component = symptom.component();
         var checks = new ComponentChecks(cluster, commands, host, component);
-        boolean quotesLog = evidence.stream().anyMatch(line -> line.startsWith(component + " log: "));
-        var details = quotesLog
-                ? evidence
-                : Stream.concat(evidence.stream(), checks.quoteLog().stream()).toList();
-        var cause =
-                checks.findDeniedRequest(summary, details).orElseGet(() -> checks.describeSymptom(summary, details));
-        return ComponentState.of(host, component).hasProcess()
-                ? cause
-                : cause.withAlternative(
-                        checks.buildStartStep("If the reason no longer applies, start " + component + " again."));
+        var evidence = new ArrayList<>(symptom.evidence());
+        if (evidence.stream().noneMatch(line -> line.startsWith(component + " log: "))) {
+            evidence.addAll(checks.quoteLog());
+        }
+        if (symptom.summary().equals(Symptom.UNREGISTERED)) {
+            var advice = "Restart the kubelet, which registers the node. Then restore the node's labels and taints.";
+            var restart = commands.buildRepair(advice, host, List.of(ComponentChecks.RESTART_KUBELET));
+            var other = NextStep.createManualStep(ComponentChecks.CHECK_NODE_NAME);
+            return Cause.onHost(CauseKind.KUBELET_DOWN, host, "kubelet " + symptom.summary(), evidence, restart, other)
+                    .withComponent(KUBELET);
+        }
+        if (symptom.dependsOnApi() && !cluster.listHostsWithoutApi().isEmpty()) {
+            evidence.add("This may follow from the missing API server on "
+                    + String.join(", ", cluster.listHostsWithoutApi()) + ".");
+        }
+        return checks.describeSymptom(symptom.summary(), evidence);
     }
 
     /** Returns the expired Leases of leaders. An old Lease remains if the leader election is turned off. */
     private Stream<ObservedLease> streamExpiredLeases() {
         return services().stream(ObservedLease.class)
                 .filter(lease -> lease.hasExpired() && !lease.component().equals(KUBELET))
-                .filter(lease -> services().stream(RunningProcess.class)
-                        .noneMatch(
-                                process -> process.component().equals(lease.component()) && process.skipsElection()));
+                .filter(lease -> streamProcesses(lease.component()).noneMatch(RunningProcess::skipsElection));
+    }
+
+    private Stream<RunningProcess> streamProcesses(String component) {
+        return services().stream(RunningProcess.class).filter(process -> component.equals(process.component()));
     }
 
     private Cause describeExpiredLease(ObservedLease lease) {
-        var component = lease.component();
+        var name = lease.component();
+        var step = streamHostsWith(name)
+                .map(host -> commands.formatShowLog(host, name))
+                .map(command -> NextStep.createInspectionStep("Read the log of " + name + ".", command))
+                .findFirst()
+                .orElse(NextStep.createManualStep("Restore the manifest or the unit, which no examined host has."));
         return Cause.inCluster(
-                CauseKind.LEASE_EXPIRED,
-                "no " + component + " is the leader",
-                List.of(lease.describe()),
-                cluster.reachableHosts().stream()
-                        .filter(host -> ComponentState.of(host, component) != ComponentState.NOT_CONFIGURED)
-                        .findFirst()
-                        .map(host -> NextStep.createInspectionStep(
-                                "Read the log of " + component + ".", commands.formatShowLog(host, component)))
-                        .orElseGet(() -> NextStep.createManualStep(
-                                "Restore the manifest or the unit of " + component + ", which no examined host has.")));
+                CauseKind.LEASE_EXPIRED, "no " + name + " is the leader", List.of(lease.describe()), step);
     }
 
     /** Describes why users cannot work with the cluster although etcd and an API server are ready. */
     Optional<String> describeOutage() {
         if (isEndpointDown()) {
-            return Optional.of(
-                    isEndpointMisnamed() ? MISNAMED_ENDPOINT : "the control plane endpoint does not respond");
+            return Optional.of(describeEndpointFailure());
         }
         if (admission().listFailedWrites().stream()
-                .anyMatch(write -> !hasCredentialError(write) && !admission().isAcceptedAnywhere(write))) {
+                .anyMatch(write ->
+                        !isCredentialError(write.error()) && !admission().isAcceptedAnywhere(write))) {
             return Optional.of("the API rejects writes");
         }
         return streamExpiredLeases()
@@ -276,12 +275,9 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     private boolean isTakeoverExpected(ObservedLease lease) {
+        var symptoms = streamProcesses(lease.component()).map(it -> services().findSymptom(it.host(), it.component()));
         return lease.age().compareTo(lease.duration().plus(TAKEOVER_PERIOD)) < 0
-                && services().stream(RunningProcess.class)
-                        .filter(process -> process.component().equals(lease.component()))
-                        .anyMatch(process -> services()
-                                .findSymptom(process.host(), process.component())
-                                .isEmpty());
+                && symptoms.anyMatch(Optional::isEmpty);
     }
 
     /** Returns a sentence that lists what could not be checked, or empty if everything was checked. */
@@ -295,9 +291,8 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var text = byReason.values().stream()
                 .map(ServiceChecks::describeSkippedChecks)
                 .collect(Collectors.joining("; "));
-        return text.isEmpty()
-                ? Optional.empty()
-                : Optional.of("Not checked: " + Cause.maskSecretsAndEscape(text) + ".");
+        return Optional.of("Not checked: " + Cause.maskSecretsAndEscape(text) + ".")
+                .filter(_ -> !text.isEmpty());
     }
 
     private static String describeSkippedChecks(List<SkippedCheck> checks) {

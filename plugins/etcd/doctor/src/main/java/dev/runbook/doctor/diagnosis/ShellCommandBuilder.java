@@ -60,6 +60,11 @@ public record ShellCommandBuilder(
                 .toList());
     }
 
+    /** Returns a step that runs commands as root on a host, without downtime or data loss. */
+    NextStep buildRepair(String description, HostFacts host, List<List<String>> sequence) {
+        return NextStep.createHarmlessStep(description, formatSequence(host.host(), sequence));
+    }
+
     /** Returns the command that runs one command as root on a host. */
     String formatOnHost(HostFacts host, String... arguments) {
         return formatSequence(host.host(), List.of(List.of(arguments)));

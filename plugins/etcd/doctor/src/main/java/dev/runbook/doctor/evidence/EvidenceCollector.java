@@ -57,14 +57,20 @@ public record EvidenceCollector(
      *
      * @param known the problems that the caller has just found. A host whose connection failed is not tried again.
      * @param onHostFinished runs on a host's thread once the host has reported its facts or has failed
+     * @param onFacts receives the standard facts, before the slower checks begin
      */
-    public Evidence collect(List<Problem> known, Consumer<String> onHostFinished) {
-        return collect(known, onHostFinished, Optional.empty());
+    public Evidence collect(List<Problem> known, Consumer<String> onHostFinished, Consumer<ClusterFacts> onFacts) {
+        return collect(known, onHostFinished, onFacts, Optional.empty());
     }
 
-    private Evidence collect(List<Problem> known, Consumer<String> onHostFinished, Optional<ServiceEvidence> observed) {
+    private Evidence collect(
+            List<Problem> known,
+            Consumer<String> onHostFinished,
+            Consumer<ClusterFacts> onFacts,
+            Optional<ServiceEvidence> observed) {
         var failures = new ConcurrentHashMap<>(findConnectionFailures(known));
         var facts = collectFacts(failures, onHostFinished);
+        onFacts.accept(facts);
         var peerUrls = listPeerUrls(facts);
         var services = observed.orElseGet(new ServiceCollector(
                 nodes, facts, (name, e) -> failures.put(name, describeLostHost(name, e)))::collect);
@@ -154,7 +160,7 @@ public record EvidenceCollector(
         // A failure is observed again, so that it agrees with the facts that must explain it.
         var passed = stable.filter(found -> lost.isEmpty()
                 && found.stream(ServiceObservation.Symptom.class).findAny().isEmpty());
-        var settled = collect(List.copyOf(lost.values()), _ -> {}, passed);
+        var settled = collect(List.copyOf(lost.values()), _ -> {}, _ -> {}, passed);
         return settled.withServices(settled.services().prepend(exits));
     }
 

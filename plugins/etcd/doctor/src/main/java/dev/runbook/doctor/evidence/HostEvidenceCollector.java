@@ -1,5 +1,6 @@
 package dev.runbook.doctor.evidence;
 
+import static dev.runbook.doctor.evidence.ComponentState.KUBELET;
 import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Gathers the evidence from one host whose facts are known. Logs are read only for components that are not healthy. */
 record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
@@ -131,17 +133,14 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
             return Optional.empty();
         }
         for (var unit : RUNTIME_UNITS) {
-            var properties = queryHost(
-                            new HostQuery.SystemdUnitPropertiesQuery(
-                                    unit, List.of("LoadState", "ActiveState", "SubState")),
-                            HostQueryResult.PropertyMap.class)
-                    .map(HostQueryResult.PropertyMap::values)
-                    .filter(values -> !"not-found".equals(values.get("LoadState")));
-            if (properties.isPresent()) {
-                return Optional.of(new HostEvidence.RuntimeFailure(
-                        failure.get().reason(),
-                        Optional.of(new SystemdUnitFacts(unit, properties.get(), false)),
-                        ComponentLog.parse(queryHostForText(new HostQuery.UnitLogQuery(unit)))));
+            var query = new HostQuery.SystemdUnitPropertiesQuery(unit, List.of("LoadState", "ActiveState", "SubState"));
+            var facts = queryHost(query, HostQueryResult.PropertyMap.class)
+                    .filter(properties ->
+                            !"not-found".equals(properties.values().get("LoadState")))
+                    .map(properties -> new SystemdUnitFacts(unit, properties.values(), false));
+            if (facts.isPresent()) {
+                var log = ComponentLog.parse(queryHostForText(new HostQuery.UnitLogQuery(unit)));
+                return Optional.of(new HostEvidence.RuntimeFailure(failure.get().reason(), facts, log));
             }
         }
         return Optional.of(
@@ -151,29 +150,24 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     private Map<String, ComponentLog> readLogs(
             boolean apiServerFails, ServiceEvidence services, HostConfiguration configuration)
             throws NodeUnreachableException {
-        var unhealthy = new ArrayList<String>();
-        for (var component : ControlPlaneComponent.ALL) {
-            var state = ComponentState.of(host, component);
-            boolean healthy = switch (component) {
-                case ETCD -> host.findMemberStatusIfLeaderKnown().isPresent();
-                case API_SERVER -> !apiServerFails;
-                default -> state.hasProcess();
-            };
-            if (state != ComponentState.NOT_CONFIGURED
-                    && (!healthy || services.findSymptom(host.host(), component).isPresent())) {
-                unhealthy.add(component);
-            }
-        }
-        if (ComponentState.hasStaticPods(host)
-                && (!unhealthy.isEmpty()
-                        || services.findSymptom(host.host(), ComponentState.KUBELET)
-                                .isPresent()
-                        || !ComponentState.of(host, ComponentState.KUBELET).hasProcess())) {
-            unhealthy.add(ComponentState.KUBELET);
-        }
         var logs = new HashMap<String, ComponentLog>();
-        for (var component : unhealthy) {
-            logs.put(component, readLog(component, findStartOfRelevantLog(component, configuration)));
+        for (var component : Stream.concat(ControlPlaneComponent.ALL.stream(), Stream.of(KUBELET))
+                .toList()) {
+            var state = ComponentState.of(host, component);
+            boolean healthy = services.findSymptom(host.host(), component).isEmpty()
+                    && switch (component) {
+                        case ETCD -> host.findMemberStatusIfLeaderKnown().isPresent();
+                        case API_SERVER -> !apiServerFails;
+                        // The log of the kubelet may explain the failure of any pod.
+                        case KUBELET -> state.hasProcess() && logs.isEmpty();
+                        default -> state.hasProcess();
+                    };
+            boolean exists = component.equals(KUBELET)
+                    ? ComponentState.hasStaticPods(host)
+                    : state != ComponentState.NOT_CONFIGURED;
+            if (exists && !healthy) {
+                logs.put(component, readLog(component, findStartOfRelevantLog(component, configuration)));
+            }
         }
         return logs;
     }
@@ -229,11 +223,8 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                         address.get().host(), address.get().port(), url.startsWith("https:"));
                 var result = node().evaluateProbe(probe, PROBE_TIMEOUT);
                 // Retry once, because a busy member may not respond within the probe's short timeout.
-                results.put(
-                        url,
-                        result instanceof ProbeResult.ProbeSuccess
-                                ? result
-                                : node().evaluateProbe(probe, PROBE_TIMEOUT));
+                boolean isOpen = result instanceof ProbeResult.ProbeSuccess;
+                results.put(url, isOpen ? result : node().evaluateProbe(probe, PROBE_TIMEOUT));
             }
         }
         return results;
@@ -266,13 +257,12 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 continue;
             }
             for (var directory : PARKING_DIRECTORIES) {
-                if (directory.equals(host.manifests().get().path())) {
-                    continue;
-                }
                 var path = directory + "/" + component + ".yaml";
                 queryHost(new HostQuery.FileStatQuery(path), HostQueryResult.PathInfo.class)
-                        .filter(file -> file.kind() == HostQueryResult.FileType.FILE
-                                && file.attributes().uid() == 0)
+                        .filter(file -> file.kind() == HostQueryResult.FileType.FILE)
+                        .filter(file -> file.attributes().uid() == 0)
+                        .filter(_ ->
+                                !directory.equals(host.manifests().orElseThrow().path()))
                         .ifPresent(_ -> moved.putIfAbsent(component, path));
             }
         }

@@ -5,6 +5,7 @@ import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Asks the components of one host for their health, and sends the requests of a user from that host. */
 final class HostServiceCollector {
@@ -71,47 +71,49 @@ final class HostServiceCollector {
 
     /** Samples all components in one round trip, and returns those that are running. */
     private Map<String, ProcessSample> sampleProcesses() throws NodeUnreachableException {
+        var components = new ArrayList<>(ControlPlaneComponent.ALL);
+        components.removeIf(component -> ComponentState.of(host, component) == ComponentState.NOT_CONFIGURED);
         // Static pods need a kubelet, even if its unit is masked or has another name.
-        var components = Stream.concat(
-                        Stream.of(KUBELET).filter(_ -> ComponentState.hasStaticPods(host)),
-                        ControlPlaneComponent.ALL.stream()
-                                .filter(component -> host.manifest(component).isPresent()
-                                        || findUnit(component).isPresent()))
-                .toList();
-        var queries = components.stream()
-                .map(component -> new ServiceQuery(
-                        "doctor_sample_process",
-                        List.of(component, findUnit(component).orElse(""))))
-                .toList();
-        var results = ServiceQuery.sendAll(node, queries);
+        if (ComponentState.hasStaticPods(host)) {
+            components.addFirst(KUBELET);
+        }
+        var queries = components.stream().map(this::buildSampleQuery).toList();
+        var results = ServiceQuery.sendAll(node, queries).iterator();
         var samples = new HashMap<String, ProcessSample>();
-        for (int index = 0; index < components.size(); index++) {
-            addSample(components.get(index), results.get(index))
-                    .ifPresent(sample -> samples.put(sample.component(), sample));
+        for (var component : components) {
+            var result = results.next();
+            if (result instanceof HostQueryResult.TextResult(var text)) {
+                samples.put(component, addSample(new ProcessSample(host.host(), component, text)));
+            } else if (result instanceof HostQueryResult.QueryFailure(var reason) && !component.equals(ETCD)) {
+                skip("the health of " + component, reason);
+            } else if (!component.equals(ETCD)) {
+                // The facts already show whether etcd is healthy.
+                found.add(new Symptom(host.host(), component, "is not running", List.of(), true));
+            }
         }
         return samples;
     }
 
-    private Optional<String> findUnit(String component) {
-        return ComponentState.findUnit(host, component).map(SystemdUnitFacts::unit);
+    private ServiceQuery buildSampleQuery(String component) {
+        var unit = ComponentState.findUnit(host, component).map(SystemdUnitFacts::unit);
+        var arguments = new ArrayList<>(List.of(component, unit.orElse("")));
+        // A member that does not respond yet may still be creating its files.
+        var member = host.member().filter(_ -> host.memberStatus().isPresent());
+        member.ifPresent(own -> arguments.addAll(List.of(own.data().path() + "/member/snap", own.walPath())));
+        return new ServiceQuery("doctor_sample_process", arguments);
     }
 
-    private Optional<ProcessSample> addSample(String component, HostQueryResult result) {
-        if (result instanceof HostQueryResult.TextResult(var text)) {
-            var sample = new ProcessSample(host.host(), component, text);
-            found.addAll(sample.toObservations());
-            return Optional.of(sample);
+    private ProcessSample addSample(ProcessSample sample) {
+        found.addAll(sample.toObservations());
+        var manifest = host.manifest(sample.component()).map(FileFacts::text);
+        if (sample.rejectsProbeOf(manifest.orElse(""))) {
+            var evidence = "The kubelet sends its probes without credentials, and restarts the pod if they fail.";
+            found.add(new Symptom(host.host(), sample.component(), "rejects its probes", evidence));
         }
-        // The facts already show whether etcd is healthy.
-        if (component.equals(ETCD)) {
-            return Optional.empty();
-        }
-        if (result instanceof HostQueryResult.QueryFailure(var reason)) {
-            skip("the health of " + component, reason);
-        } else {
-            found.add(new Symptom(host.host(), component, "is not running", List.of(), true));
-        }
-        return Optional.empty();
+        host.memberStatus()
+                .flatMap(status -> MemberFileCheck.findFault(host.host(), sample.output(), status.version()))
+                .ifPresent(found::add);
+        return sample;
     }
 
     private void sendRequests(boolean isKnownToBeReady) throws NodeUnreachableException {
@@ -131,22 +133,17 @@ final class HostServiceCollector {
             return;
         }
         ownServer = Optional.of(own);
-        found.add(new EndpointRequest(
-                host.host(),
-                ServiceQuery.findProperty(text, "url").orElse("the server in " + kubeconfig),
-                Stream.concat(ServiceQuery.findProperty(text, "kubectl").stream(), own.options().stream())
-                        .toList(),
-                checkEndpoint(endpoint, own)));
+        var url = ServiceQuery.findProperty(text, "url").orElse("the server in " + kubeconfig);
+        var command = new ArrayList<>(own.options());
+        ServiceQuery.findProperty(text, "kubectl").ifPresent(command::addFirst);
+        found.add(new EndpointRequest(host.host(), url, command, checkEndpoint(endpoint, own)));
         found.add(write(own, "v1", "Pod", POD));
         var name = ClusterObjectReader.findNodeName(host);
         if (name.isPresent()
                 && new ServiceEvidence(found).findSymptom(host.host(), KUBELET).isEmpty()) {
             // The kubelet authorizes the request with a write through the endpoint.
-            checkRequest(
-                    own,
-                    "/api/v1/nodes/" + name.get() + "/proxy/healthz",
-                    "cannot query the kubelet of its host",
-                    true);
+            var path = "/api/v1/nodes/" + name.get() + "/proxy/healthz";
+            checkRequest(own, path, "cannot query the kubelet of its host", true);
         }
     }
 
@@ -159,12 +156,8 @@ final class HostServiceCollector {
             return error;
         }
         // The endpoint is not at fault if a request that bypasses the endpoint fails too.
-        found.add(new Symptom(
-                host.host(),
-                API_SERVER,
-                "fails a request both directly and through the endpoint",
-                List.of(error.get()),
-                false));
+        var summary = "fails a request both directly and through the endpoint";
+        found.add(new Symptom(host.host(), API_SERVER, summary, error.get()));
         return Optional.empty();
     }
 

@@ -3,6 +3,8 @@ package dev.runbook.doctor.evidence;
 import dev.runbook.api.action.HostConnection;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -36,16 +38,35 @@ record Kubectl(HostConnection host, List<String> options) {
                     : PASSED_CHECK.matcher(fields[2]).replaceAll("").strip().replaceAll("\\s*\n\\s*", " ");
             return new Response(fields[0], Optional.of(message).filter(_ -> !fields[1].equals("0")));
         }
+    }
 
-        /** Returns the objects of a list, or empty if the response is not a list. */
-        Optional<List<JsonNode>> readItems() {
-            try {
-                return Optional.ofNullable(JsonMapper.shared().readTree(body).get("items"))
-                        .map(items -> items.valueStream().toList());
-            } catch (JacksonException notJson) {
-                return Optional.empty();
-            }
+    /** Parses a response, or returns a missing node if the text is not JSON. */
+    static JsonNode parseJson(String text) {
+        try {
+            return JsonMapper.shared().readTree(text);
+        } catch (JacksonException notJson) {
+            return JsonMapper.shared().missingNode();
         }
+    }
+
+    static final class RequestFailedException extends Exception {
+        RequestFailedException(String message) {
+            super(message);
+        }
+    }
+
+    static String readText(JsonNode object, String pointer) {
+        return object.at(pointer).asString("");
+    }
+
+    /** Returns the condition of an object that has the given type, or a missing node. */
+    static JsonNode findCondition(JsonNode object, String type) {
+        var conditions = object.at("/status/conditions");
+        return conditions.path(conditions.findValuesAsString("type").indexOf(type));
+    }
+
+    static String encode(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
 
     /** Returns a client that bypasses the load balancer. Every API server certificate has the name "kubernetes". */
@@ -65,6 +86,20 @@ record Kubectl(HostConnection host, List<String> options) {
 
     Response get(String path) throws NodeUnreachableException {
         return send("", READ_SECONDS, List.of("get", "--raw", path));
+    }
+
+    List<JsonNode> list(String path) throws NodeUnreachableException, RequestFailedException {
+        var response = get(path);
+        var items = parseJson(response.body()).get("items");
+        if (items == null) {
+            throw new RequestFailedException(path + ": " + response.error().orElse("the response is not a list"));
+        }
+        return items.valueStream().toList();
+    }
+
+    /** Prints a JSONPath template for all objects of a type. Only the result leaves the host. */
+    Response project(String type, String template) throws NodeUnreachableException {
+        return send("", READ_SECONDS, List.of("get", type, "-o", "jsonpath=" + template));
     }
 
     /** Passes a new object through authorization, admission and validation, without storing the object. */

@@ -2,6 +2,7 @@ package dev.runbook.doctor.evidence;
 
 import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
 
+import dev.runbook.doctor.evidence.ServiceObservation.LoggedError;
 import dev.runbook.doctor.evidence.ServiceObservation.RunningProcess;
 import dev.runbook.doctor.evidence.ServiceObservation.SkippedCheck;
 import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Interprets the output of {@code doctor_sample_process} for a running component. */
 record ProcessSample(String host, String component, String output) {
@@ -23,32 +25,49 @@ record ProcessSample(String host, String component, String output) {
     private static final Pattern ELECTION_ERROR =
             Pattern.compile("^(\\S+) stderr F E\\d{4} (?!.*(?:has been modified|already exists))");
 
+    /** The controllers without which no cluster works, without the suffix that their names have since Kubernetes 1.28. */
+    private static final String CORE_CONTROLLERS = "deployment replicaset daemonset statefulset job cronjob"
+            + " endpointslice namespace garbagecollector serviceaccount nodelifecycle";
+
     List<ServiceObservation> toObservations() {
         var found = new ArrayList<ServiceObservation>();
-        found.add(new RunningProcess(
-                host,
-                component,
-                find("id").orElse(""),
-                Duration.ofSeconds(readNumber("age")),
-                readNumber("restarts"),
-                passesHealthCheck() && !output.contains("]leaderElection ")));
+        var age = Duration.ofSeconds(readNumber("age"));
+        boolean skipsElection = passesHealthCheck() && !output.contains("]leaderElection ");
+        found.add(
+                new RunningProcess(host, component, find("id").orElse(""), age, readNumber("restarts"), skipsElection));
         if (failsHealthCheck()) {
-            found.add(new Symptom(host, component, "fails its health check", List.of(describeResponse()), false));
+            found.add(new Symptom(host, component, "fails its health check", describeResponse()));
         }
         // The readiness of an API server is also checked in other ways.
         find("skipped")
                 .or(() -> Optional.of("anonymous requests are rejected").filter(_ -> rejectsAnonymousRequests()))
                 .filter(_ -> !component.equals(API_SERVER))
-                .ifPresent(
-                        reason -> found.add(new SkippedCheck("the health of " + component, Optional.of(host), reason)));
+                .ifPresent(why -> found.add(new SkippedCheck("the health of " + component, Optional.of(host), why)));
         findElectionError()
-                .ifPresent(error -> found.add(new Symptom(
-                        host,
-                        component,
-                        "cannot take part in the leader election",
-                        List.of(component + " log: " + error),
-                        true)));
+                .map(error -> List.of(component + " log: " + error))
+                .map(log -> new Symptom(host, component, "cannot take part in the leader election", log, true))
+                .ifPresent(found::add);
+        find("denial")
+                .flatMap(line -> ComponentLog.parse(line).findLastMessage(Pattern.compile("forbidden")))
+                .ifPresent(message -> found.add(new LoggedError(component, message)));
+        var flag = find("controllers").orElse("*");
+        Stream.of(CORE_CONTROLLERS.split(" ", -1))
+                .filter(name -> isDisabled(name, flag))
+                .map(name -> "does not run the " + name + " controller")
+                .forEach(summary -> found.add(new Symptom(host, component, summary, "--controllers is " + flag + ".")));
         return found;
+    }
+
+    private static boolean isDisabled(String controller, String flag) {
+        var names = List.of(flag.replaceAll("-controller|(?<=\\w)-", "").split(",", -1));
+        return names.contains("-" + controller) || !(names.contains("*") || names.contains(controller));
+    }
+
+    /** Returns whether the component rejects the request that an HTTP probe in its manifest sends too. */
+    boolean rejectsProbeOf(String manifest) {
+        return rejectsAnonymousRequests()
+                && !manifest.contains("httpHeaders")
+                && manifest.contains("path: " + find("url").orElse("").replaceFirst(".*/", "/"));
     }
 
     boolean passesHealthCheck() {

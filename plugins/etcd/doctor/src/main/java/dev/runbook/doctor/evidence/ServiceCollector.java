@@ -1,9 +1,13 @@
 package dev.runbook.doctor.evidence;
 
+import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
+
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.ClusterFacts;
+import dev.runbook.doctor.evidence.Kubectl.RequestFailedException;
 import dev.runbook.doctor.evidence.ServiceObservation.DryRunWrite;
+import dev.runbook.doctor.evidence.ServiceObservation.LoggedError;
 import dev.runbook.doctor.evidence.ServiceObservation.RunningProcess;
 import dev.runbook.doctor.evidence.ServiceObservation.SkippedCheck;
 import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
@@ -11,11 +15,13 @@ import dev.runbook.transport.NodeSet;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Observes whether the control plane does its job, on all hosts concurrently.
@@ -27,12 +33,7 @@ record ServiceCollector(NodeSet nodes, ClusterFacts facts, BiConsumer<String, No
 
     @FunctionalInterface
     private interface HostTask {
-        List<? extends ServiceObservation> run() throws NodeUnreachableException;
-    }
-
-    @FunctionalInterface
-    private interface ServerTask {
-        List<? extends ServiceObservation> run(Kubectl server) throws NodeUnreachableException;
+        List<? extends ServiceObservation> run() throws NodeUnreachableException, RequestFailedException;
     }
 
     private Map<String, HostServiceCollector> createCollectors() {
@@ -45,58 +46,51 @@ record ServiceCollector(NodeSet nodes, ClusterFacts facts, BiConsumer<String, No
 
     /** Observes only the processes and their health checks, which takes one round trip and no kubectl. */
     ServiceEvidence collectProcesses() {
-        return new ServiceEvidence(NodeSet.runInParallel(
-                        createCollectors().entrySet(), entry -> run(entry.getKey(), entry.getValue()::collectProcesses))
-                .values()
-                .stream()
-                .flatMap(List::stream)
-                .toList());
+        var collectors = createCollectors().entrySet();
+        return new ServiceEvidence(
+                runAll(collectors, entry -> run(entry.getKey(), entry.getValue()::collectProcesses)));
+    }
+
+    private static <T> List<ServiceObservation> runAll(
+            Collection<T> items, Function<T, List<ServiceObservation>> work) {
+        var results = NodeSet.runInParallel(items, work).values();
+        return results.stream().flatMap(List::stream).toList();
     }
 
     ServiceEvidence collect() {
         var collectors = createCollectors();
-        var found = new ArrayList<ServiceObservation>();
-        NodeSet.runInParallel(collectors.entrySet(), entry -> run(entry.getKey(), entry.getValue()::collect))
-                .values()
-                .forEach(found::addAll);
-        var writable = new ServiceEvidence(found)
-                .stream(DryRunWrite.class)
-                        .filter(write -> write.error().isEmpty())
-                        .map(DryRunWrite::host)
-                        .toList();
+        var found =
+                new ArrayList<>(runAll(collectors.entrySet(), entry -> run(entry.getKey(), entry.getValue()::collect)));
         var ready = collectors.values().stream()
                 .flatMap(collector -> collector.ownServer().stream())
                 .toList();
-        var servers = writable.isEmpty()
-                ? ready
-                : ready.stream()
-                        .filter(server -> writable.contains(server.host().name()))
-                        .toList();
-        var apiHosts = facts.hosts().values().stream()
-                .filter(host -> ApiServerFacts.of(host).isPresent())
+        var writable = ready.stream()
+                .filter(server -> found.contains(new DryRunWrite(server.host().name(), "Pod", Optional.empty())))
                 .toList();
-        if (servers.isEmpty()) {
-            found.add(
-                    apiHosts.isEmpty()
-                            ? new SkippedCheck("Kubernetes", Optional.empty(), "no examined host has an API server")
-                            : new SkippedCheck(CLUSTER_CHECKS, Optional.empty(), "no API server could be queried"));
+        var servers = writable.isEmpty() ? ready : writable;
+        var apiHosts = new ArrayList<>(facts.hosts().values());
+        apiHosts.removeIf(host -> ApiServerFacts.of(host).isEmpty());
+        if (apiHosts.isEmpty()) {
+            found.add(new SkippedCheck("Kubernetes", Optional.empty(), "no examined host has an API server"));
+        } else if (servers.isEmpty()) {
+            found.add(new SkippedCheck(CLUSTER_CHECKS, Optional.empty(), "no API server could be queried"));
         }
-        // Any server can answer these requests, so the servers share them.
-        var tasks = List.<ServerTask>of(
-                server -> new ClusterObjectReader(server).readControlPlane(apiHosts),
-                server -> new ClusterObjectReader(server).readAdmission(),
-                HostServiceCollector::writeOtherKinds);
-        NodeSet.runInParallel(
-                        servers,
-                        server -> run(server.host().name(), () -> {
-                            var results = new ArrayList<ServiceObservation>();
-                            for (int index = servers.indexOf(server); index < tasks.size(); index += servers.size()) {
-                                results.addAll(tasks.get(index).run(server));
-                            }
-                            return results;
-                        }))
-                .values()
-                .forEach(found::addAll);
+        var errors = new ServiceEvidence(found).stream(LoggedError.class).toList();
+        found.addAll(runAll(servers, server -> {
+            var host = facts.of(server.host().name());
+            var tasks = List.<HostTask>of(
+                    () -> new ClusterObjectReader(server).readControlPlane(apiHosts),
+                    new ExtensionReader(server)::read,
+                    () -> new ControllerReader(server).readWork(host.identity().clock()),
+                    () -> new ControllerReader(server).readPermissions(errors),
+                    () -> HostServiceCollector.writeOtherKinds(server));
+            // Any server can answer these requests, so the servers share them.
+            var results = new ArrayList<ServiceObservation>();
+            for (int index = servers.indexOf(server); index < tasks.size(); index += servers.size()) {
+                results.addAll(run(host.host(), tasks.get(index)));
+            }
+            return results;
+        }));
         return new ServiceEvidence(found);
     }
 
@@ -120,6 +114,10 @@ record ServiceCollector(NodeSet nodes, ClusterFacts facts, BiConsumer<String, No
         } catch (NodeUnreachableException e) {
             onHostLost.accept(host, e);
             return List.of();
+        } catch (RequestFailedException e) {
+            return List.of(
+                    new Symptom(host, API_SERVER, "fails to list objects", String.valueOf(e.getMessage())),
+                    new SkippedCheck("some objects", Optional.empty(), "a request failed"));
         }
     }
 }

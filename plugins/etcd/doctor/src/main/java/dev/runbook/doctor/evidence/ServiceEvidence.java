@@ -6,6 +6,7 @@ import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The observations of whether the control plane does its job. */
@@ -21,6 +22,10 @@ public record ServiceEvidence(List<ServiceObservation> observations) {
 
     public <O extends ServiceObservation> Stream<O> stream(Class<O> type) {
         return observations.stream().filter(type::isInstance).map(type::cast);
+    }
+
+    public <O extends ServiceObservation> boolean has(Class<O> type, Predicate<O> condition) {
+        return stream(type).anyMatch(condition);
     }
 
     /** Returns the first symptom of a component, which is the most direct one. */
@@ -39,17 +44,15 @@ public record ServiceEvidence(List<ServiceObservation> observations) {
 
     /** Returns why the next seconds may change the diagnosis, or empty if the state is stable. */
     Optional<String> findReasonToWatch() {
-        boolean hasFailure = stream(Symptom.class).findAny().isPresent()
-                || stream(ObservedLease.class).anyMatch(ObservedLease::hasExpired);
-        return streamStartingProcesses()
+        boolean hasFailure = has(Symptom.class, _ -> true) || has(ObservedLease.class, ObservedLease::hasExpired);
+        var starting = streamStartingProcesses()
                 .filter(process -> hasFailure || process.restarts() > 0)
-                .map(process -> process.component() + " on " + process.host() + " started "
-                        + process.age().toSeconds() + " s ago")
-                .findFirst()
-                .or(() -> stream(ObservedLease.class)
-                        .filter(ObservedLease::isInDoubt)
-                        .map(lease -> "a " + lease.component() + " is late in renewing its Lease")
-                        .findFirst());
+                .map(it -> "%s on %s started %d s ago"
+                        .formatted(it.component(), it.host(), it.age().toSeconds()));
+        var late = stream(ObservedLease.class)
+                .filter(ObservedLease::isInDoubt)
+                .map(lease -> "a " + lease.component() + " is late in renewing its Lease");
+        return Stream.concat(starting, late).findFirst();
     }
 
     /** Returns the processes that had just started in this evidence, and no longer exist in later evidence. */

@@ -22,7 +22,37 @@ public sealed interface ServiceObservation {
      * @param dependsOnApi whether a fault of the API on any host can produce the symptom
      */
     record Symptom(String host, String component, String summary, List<String> evidence, boolean dependsOnApi)
+            implements ServiceObservation {
+        public static final String UNREGISTERED = "has not registered its node";
+
+        /** Creates a symptom that no fault of the API can produce. */
+        public Symptom(String host, String component, String summary, String evidence) {
+            this(host, component, summary, List.of(evidence), false);
+        }
+    }
+
+    /** The last denied request in the log of a scheduler or a controller manager. It may be long past. */
+    record LoggedError(String component, String message) implements ServiceObservation {}
+
+    /**
+     * A sign that a controller cannot do its work, although the process that runs it may be healthy.
+     *
+     * @param controller the name of the controller's service account, or of its component
+     * @param lacksPermission whether the cause is known. Otherwise, only the work that was not done has been observed.
+     * @param repair the arguments of the kubectl command that repairs the fault, or an empty list
+     */
+    record ControllerFault(String controller, String evidence, boolean lacksPermission, List<String> repair)
             implements ServiceObservation {}
+
+    /**
+     * An object that extends the API with a backend that cannot serve requests.
+     *
+     * @param type the type of the object, as kubectl accepts it
+     */
+    record BrokenExtension(String type, String name, String problem) implements ServiceObservation {}
+
+    /** The reason why a running member could not start again with the files that it has. */
+    record MemberFileFault(String host, String description, boolean lacksPermission) implements ServiceObservation {}
 
     /**
      * A request from a host to the server in its kubeconfig, which is usually a load balancer.

@@ -2,7 +2,7 @@
 # so they take the same network path as those of the components, and no credentials leave the host.
 
 # Prints the properties of a component's process, or reports "not found" if the component is not running.
-doctor_sample_process() { # component unit-or-empty
+doctor_sample_process() { # component unit-or-empty [snap-directory wal-directory]
     doctor_log=
     doctor_restarts=0
     if [ -n "$2" ]; then doctor_find_unit_process "$2"; else doctor_find_process_by_name "$1"; fi
@@ -13,6 +13,7 @@ doctor_sample_process() { # component unit-or-empty
     doctor_now=$(cut -d ' ' -f 22 /proc/self/stat)
     printf 'id=%s\nage=%s\nrestarts=%s\n' "$doctor_pid" $(((doctor_now - doctor_started) / 100)) "$doctor_restarts"
     case $1 in
+        etcd) [ $# -lt 4 ] || doctor_list_member_files "$3" "$4" ;;
         kube-controller-manager) doctor_sample_controller 10257 ;;
         kube-scheduler) doctor_sample_controller 10259 ;;
         kube-apiserver) doctor_request_secure_health 6443 readyz ;;
@@ -65,7 +66,28 @@ doctor_print_kubelet_setting() { # flag field default
 doctor_sample_controller() { # default-port
     printf 'time=%s\n' "$(date +%s)"
     printf 'election=%s\n' "$(tail -n 200 -- "${doctor_log:-/dev/null}" | grep -F leaderelection.go | tail -n 1)"
+    printf 'denial=%s\n' "$(tail -n 200 -- "${doctor_log:-/dev/null}" | grep -F 'is forbidden: User' | tail -n 1)"
+    printf 'controllers=%s\n' "$(doctor_print_flag controllers '*')"
     doctor_request_secure_health "$1" healthz
+}
+
+# Lists what the member's next start depends on. etcd keeps its database and the WAL segments that it needs open.
+doctor_list_member_files() { # snap-directory wal-directory
+    echo files=listed
+    [ -s "$1/db" ] || printf 'missing=%s\n' "$1/db"
+    for doctor_item in "$1"/*.snap; do
+        [ ! -s "$doctor_item" ] || printf 'snapshot=%s\n' "${doctor_item##*/}"
+    done
+    for doctor_item in "$2"/*.wal; do
+        # etcd may purge an old segment at any time.
+        doctor_value=$(od -An -tx1 -j8 -N2 "$doctor_item" 2>/dev/null) || [ -e "$doctor_item" ] || continue
+        printf 'segment=%s %s\n' "${doctor_item##*/}" "$(printf '%s' "$doctor_value" | tr -d ' ')"
+    done
+    find "/proc/$doctor_pid/fd" -type l -exec readlink {} + 2>/dev/null |
+        sed -En -e '/\/db[.]tmp/d' -e 's#.*(/member/snap/db|[0-9a-f]{16}[.]wal)[^/]+$#detached=&#p'
+    doctor_value=$(sed -n 's/^Uid:[[:space:]]*\([0-9]*\).*/\1/p' "/proc/$doctor_pid/status")
+    [ "${doctor_value:-0}" = 0 ] || find -H "$1/../.." "$1/.." "$1" "$1/db" "$2" "$2"/*.wal -prune \
+        ! \( -user "$doctor_value" -perm -600 \) ! -perm -060 -exec realpath {} + 2>/dev/null | sed 's/^/denied=/'
 }
 
 doctor_request_secure_health() { # default-port path

@@ -8,14 +8,21 @@ import dev.runbook.controlplane.configuration.ComponentSetting;
 import dev.runbook.controlplane.configuration.ConfigurationFault;
 import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
 import dev.runbook.controlplane.configuration.HostConfiguration;
+import dev.runbook.controlplane.facts.FactEdits;
 import dev.runbook.controlplane.facts.SampleFacts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigurationChecksTest {
     private static final String API_SERVER = "kube-apiserver";
@@ -201,5 +208,86 @@ class ConfigurationChecksTest {
         assertThat(diagnoseFailureOfCp2().evidence())
                 .filteredOn(line -> line.startsWith("In "))
                 .containsExactly("In kube-apiserver, --config is /b, but is /a on cp1, cp3.");
+    }
+
+    private List<NextStep> listSteps() {
+        return cluster.diagnose().causes().stream()
+                .flatMap(cause -> cause.steps().stream())
+                .toList();
+    }
+
+    @Test
+    void neverAdvisesCopyingSettingOfMinority() {
+        configure(1, Map.of("--anonymous-auth", "false"));
+        List.of("cp2", "cp3").forEach(host -> cluster.setEvidence(host, "apiServerFailure", Optional.of("500")));
+        assertThat(listSteps())
+                .isNotEmpty()
+                .allSatisfy(step -> assertThat(step.toString()).doesNotContain("cp1", "sed "));
+    }
+
+    @Test
+    void doesNotCompareWithHostThatHasFault() {
+        configure(2, Map.of("--v", "many"));
+        cluster.setDisk("cp1", "freeBytes", 0L).setEvidence("cp2", "apiServerFailure", Optional.of("500"));
+        assertThat(cluster.diagnose().causes().getLast().evidence())
+                .contains("In kube-apiserver, --v is many, but is 2 on cp3.");
+    }
+
+    @Test
+    void printsCommandThatUnmasksUnit() {
+        setFaultsOfCp2(new ConfigurationFault(
+                "kubelet",
+                "LoadState",
+                "/unit",
+                Certainty.CERTAIN,
+                "systemd cannot start kubelet.service, whose LoadState is masked",
+                "unmask the unit"));
+        assertThat(listSteps().getFirst().commands())
+                .containsExactly("ssh cp2 'systemctl unmask kubelet.service && systemctl restart kubelet.service'");
+    }
+
+    @Test
+    void printsNoCommandIfNoneRepairsFault() {
+        configure(2, Map.of(), Certainty.CERTAIN);
+        assertThat(diagnoseFailureOfCp2().steps()).flatMap(NextStep::commands).isEmpty();
+    }
+
+    /** Runs the printed sed command on the flags of cp2, where # stands for the number of a host. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        --a=x.*           | --a=1,2           | true
+        --a=192.0.2.1:80  | --a=10.0.0.#:80   | true
+        --a=false         |                   | true
+                          | --a=/b            | true
+        --a=x             | --a=cp#           | false
+        --etcd-prefix=/x  | --etcd-prefix=/y  | false
+        --a=$(id)         | --a=1             | false
+        """)
+    void repairsOnlyDifferenceIfThatIsSafe(@Nullable String own, @Nullable String theirs, boolean expected)
+            throws IOException, InterruptedException {
+        for (int number = 1; number <= 3; number++) {
+            var flag = Stream.ofNullable(number == 2 ? own : theirs).toList();
+            var digit = Integer.toString(number);
+            configure(
+                    number,
+                    flag.stream()
+                            .map(text -> text.replace("#", digit).split("=", 2))
+                            .collect(Collectors.toMap(words -> words[0], words -> words[1])));
+        }
+        var before = "    - kube-apiserver\n" + (own == null ? "" : "    - " + own + "\n");
+        cluster.editFacts("cp2", FactEdits.replaceInManifests("    - kube-apiserver\n", before));
+        var command = String.join("", diagnoseFailureOfCp2().steps().getFirst().commands());
+        assertThat(command.contains("sed ")).as(command).isEqualTo(expected);
+        if (expected) {
+            var script = "ssh() { eval \"$2\"; }; cp() { :; }; mv() { :; }; systemctl() { :; }\n"
+                    + "sed() { printf %s \"$MANIFEST\" | command sed -E \"$3\"; }\n" + command;
+            var builder = new ProcessBuilder("sh", "-c", script).redirectErrorStream(true);
+            builder.environment().put("MANIFEST", before);
+            var process = builder.start();
+            assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .isEqualTo("    - kube-apiserver\n"
+                            + (theirs == null ? "" : "    - " + theirs.replace("#", "2") + "\n"));
+            assertThat(process.waitFor()).isZero();
+        }
     }
 }

@@ -14,6 +14,7 @@ import dev.runbook.controlplane.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.doctor.diagnosis.Diagnosis.ClusterStatus;
 import dev.runbook.doctor.evidence.ComponentLog;
 import dev.runbook.doctor.evidence.HostEvidence;
+import dev.runbook.doctor.evidence.ServiceObservation.MemberFileFault;
 import dev.runbook.runtime.facts.FactCollector;
 import java.time.Duration;
 import java.util.List;
@@ -680,7 +681,7 @@ class DiagnoserTest {
         assertCauses(cluster, ClusterStatus.DEGRADED, """
             cp2: etcd exits because /etc/kubernetes/manifests/etcd.yaml has an unknown flag
               ssh cp2 'cp -p /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd.yaml.new \
-            && sed -i s/--data-dri=/--data-dir=/ /etc/kubernetes/etcd.yaml.new \
+            && sed -E -i s/--data-dri=/--data-dir=/ /etc/kubernetes/etcd.yaml.new \
             && mv /etc/kubernetes/etcd.yaml.new /etc/kubernetes/manifests/etcd.yaml && systemctl restart kubelet.service'
             """);
     }
@@ -726,6 +727,30 @@ class DiagnoserTest {
     }
 
     @Test
+    void rejoinsRunningMemberThatCouldNotRestartOnlyIfOthersCould() {
+        var cluster = stacked().observe(new MemberFileFault("cp2", "db is missing.", false));
+        assertCauses(cluster, ClusterStatus.DEGRADED, """
+            cp2: etcd is running, but could not restart with its data files
+              runbook apply remove-member -i prod.yml -e member=cp2
+              runbook apply rejoin -i prod.yml -e member=cp2
+            """);
+        assertThat(findFirstStep(cluster.observe(new MemberFileFault("cp3", "db is missing.", false)))
+                        .commands())
+                .hasSize(2)
+                .allMatch(command -> command.contains("/proc/$pid/fd"));
+    }
+
+    @Test
+    void reportsFailureOfOtherHostNextToExpiredCertificate() {
+        var cluster = stacked()
+                .addCertificate("cp1", "/pki/peer.crt", Duration.ofDays(-1))
+                .stopMember("cp2");
+        assertThat(cluster.diagnose().causes())
+                .extracting(Cause::hosts)
+                .containsExactly(List.of("cp1"), List.of("cp2"));
+    }
+
+    @Test
     void reportsApiServerWithWrongEndpoint() {
         var cluster = stacked()
                 .editFacts(
@@ -734,7 +759,10 @@ class DiagnoserTest {
                                 "- kube-apiserver\n",
                                 "- kube-apiserver\n    - --etcd-servers=https://127.0.0.1:2479\n"))
                 .setEvidence("cp1", "apiServerFailure", Optional.of("Connection refused"));
-        assertThat(cluster.diagnose().causes()).extracting(Cause::kind).containsExactly(CauseKind.API_SERVER_ENDPOINT);
+        assertThat(cluster.diagnose().causes())
+                .extracting(Cause::formatTitle)
+                .containsExactly(
+                        "cp1: kube-apiserver is running but not ready, and the error is: no examined member listens at https://127.0.0.1:2479");
     }
 
     @Test

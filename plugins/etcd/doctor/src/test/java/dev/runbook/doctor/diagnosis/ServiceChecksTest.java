@@ -5,6 +5,8 @@ import static dev.runbook.doctor.evidence.ComponentState.KUBELET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.controlplane.model.KubeadmFiles;
+import dev.runbook.doctor.evidence.ServiceObservation.BrokenExtension;
+import dev.runbook.doctor.evidence.ServiceObservation.ControllerFault;
 import dev.runbook.doctor.evidence.ServiceObservation.DryRunWrite;
 import dev.runbook.doctor.evidence.ServiceObservation.EndpointRequest;
 import dev.runbook.doctor.evidence.ServiceObservation.ObservedLease;
@@ -260,6 +262,86 @@ class ServiceChecksTest {
         if (hasStandby) {
             cluster.observe(new RunningProcess("cp2", SCHEDULER, "7", Duration.ofDays(1), 0, false));
         }
-        assertDiagnosis(cluster, verdict, "cp1: kubelet is stopped");
+        if (verdict.equals("Outage")) {
+            assertDiagnosis(cluster, verdict, "no kube-scheduler is the leader", "cp1: kubelet is stopped");
+        } else {
+            assertDiagnosis(cluster, verdict, "cp1: kubelet is stopped");
+        }
+    }
+
+    private static List<String> listFirstCommands(Diagnosis diagnosis) {
+        return diagnosis.causes().stream()
+                .flatMap(cause -> cause.steps().getFirst().commands().stream())
+                .toList();
+    }
+
+    /** kubernetes#97876, kubernetes#75788 and kubernetes#110720 */
+    @Test
+    void reportsFaultsInObjectsAndRepairsOnlyThoseThatAreCertain() {
+        var missing = "The Service a/b does not exist.";
+        var diagnosis = assertDiagnosis(
+                respondWith(OK, OK)
+                        .observe(
+                                new BrokenExtension("mutatingwebhookconfiguration", "w", missing),
+                                new BrokenExtension("apiservice", "v1.a", missing),
+                                new BrokenExtension("apiservice", "v1.b", "The Service a/c has no ready endpoint."),
+                                new BrokenExtension("crd", "gears", missing),
+                                new ControllerFault("job-controller", "A Job waits.", false, List.of()),
+                                new ControllerFault(
+                                        "job-controller", "No binding.", true, List.of("create", "binding"))),
+                "Degraded",
+                "job-controller lacks the permissions for its work",
+                "the APIService v1.a is unavailable, which also blocks the deletion of namespaces",
+                "the APIService v1.b is unavailable, which also blocks the deletion of namespaces",
+                "the conversion webhook of gears cannot be called, which can also stop the garbage collector",
+                "a webhook of mutatingwebhookconfiguration/w cannot be called, so requests skip it");
+        assertThat(listFirstCommands(diagnosis))
+                .containsExactly("ssh cp1 'kubectl create binding'", "ssh cp1 'kubectl delete apiservice/v1.a'");
+    }
+
+    @Test
+    void reportsUnfinishedWorkUnlessControllerHasNoLeader() {
+        var cluster = stacked().observe(new ControllerFault(SCHEDULER, "A Pod waits.", false, List.of()));
+        assertDiagnosis(cluster, "Degraded", "kube-scheduler does not do its work");
+        assertDiagnosis(cluster.observe(EXPIRED), "Outage", "no kube-scheduler is the leader");
+    }
+
+    @Test
+    void reportsFaultsOfOtherHostsWhileOneApiServerIsDown() {
+        var diagnosis = assertDiagnosis(
+                stacked()
+                        .setEvidence("cp1", "apiServerFailure", Optional.of("500"))
+                        .observe(
+                                new Symptom(
+                                        "cp2", SCHEDULER, "cannot take part in the leader election", List.of(), true),
+                                new Symptom("cp3", KUBELET, Symptom.UNREGISTERED, "The node cp3 does not exist.")),
+                "Degraded",
+                "cp3: kubelet has not registered its node",
+                "cp1: kube-apiserver is running but not ready, and the cause is unknown",
+                "cp2: kube-scheduler cannot take part in the leader election, and the cause is unknown");
+        assertThat(listFirstCommands(diagnosis)).startsWith("ssh cp3 'systemctl restart kubelet.service'");
+    }
+
+    @Test
+    void reportsLossOfAllSchedulersBeforeLossOfRedundancy() {
+        var cluster = stacked()
+                .setDisk("cp1", "freeBytes", 500L)
+                .observe(new Symptom("cp3", KUBELET, Symptom.UNREGISTERED, "Deleted."));
+        List.of("cp1", "cp2", "cp3").forEach(host -> cluster.observe(new Symptom(host, SCHEDULER, "fails", "Broken.")));
+        assertThat(cluster.diagnose().causes())
+                .extracting(Cause::formatTitle)
+                .startsWith("cp2, cp3: kube-scheduler fails, and the cause is unknown")
+                .hasSize(3);
+    }
+
+    @Test
+    void reportsOtherFaultsNextToWebhookThatBlocksOnlyPods() {
+        var webhook = new RequiredWebhook("w", WEBHOOK.configuration(), List.of("pods"), OK);
+        assertDiagnosis(
+                respondWith(OK, Optional.of("failed calling webhook \"w\""))
+                        .observe(webhook, new Symptom("cp2", KUBELET, "is late", List.of(), true)),
+                "Outage",
+                "the admission webhook w cannot be called, and blocks writes",
+                "cp2: kubelet is late, and the cause is unknown");
     }
 }
