@@ -185,7 +185,10 @@ public final class DoctorCommand implements Callable<Integer> {
                     .orElseGet(() -> evidence.withMeasurements(measure.apply(evidence.facts())));
         } finally {
             cancelled.countDown();
-            running.forEach(Supplier::get);
+            for (var measurement : running) {
+                // The history must not change while the report is written.
+                var _ = measurement.get();
+            }
         }
     }
 

@@ -78,7 +78,7 @@ final class BreakableCluster implements AutoCloseable {
         return execute(host, script).requireSuccess(script + " on " + host.name());
     }
 
-    private static ExecResult execute(TestClusterNode host, String script) {
+    static ExecResult execute(TestClusterNode host, String script) {
         return host.exec(FUNCTIONS + script);
     }
 
@@ -127,7 +127,7 @@ final class BreakableCluster implements AutoCloseable {
                 .strip();
     }
 
-    private static String checkComponents(TestClusterNode host) {
+    static String checkComponents(TestClusterNode host) {
         var result = execute(host, "check_components " + host.address());
         return result.succeeded() ? "" : host.name() + ": " + (result.stdout() + result.stderr()).strip();
     }

@@ -352,9 +352,7 @@ class DoctorExternalTest {
         try {
             assertThat(delay.errorReader(StandardCharsets.UTF_8).readLine()).contains("attached");
             var html = directory.resolve("doctor.html");
-            var report = operator.expectCause(
-                    "etcd2: the disk is too slow for etcd", "--duration", "6s", "--html", html.toString());
-            operator.paste(report.listScripts().getFirst());
+            operator.expectCause("etcd2: the disk is too slow for etcd", "--duration", "6s", "--html", html.toString());
             assertThat(html).content().contains("the disk is too slow", "<svg");
         } finally {
             delay.destroy();

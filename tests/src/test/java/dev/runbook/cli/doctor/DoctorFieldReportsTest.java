@@ -24,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -279,23 +278,82 @@ class DoctorFieldReportsTest {
         cluster.awaitWorking(cp3);
     }
 
+    /** None of these faults makes a component fail its health check. */
+    @Test
+    void findsFaultsInObjectsAndInFilesOfRunningMember() throws IOException {
+        var binding = ObjectMutation.deleteBinding();
+        var api = ObjectMutation.addApiService();
+        var mutations = List.of(binding, api, ObjectMutation.addConversionWebhook());
+
+        run(cp2, "mv /var/lib/etcd/member/snap/db /var/lib/etcd/db");
+        try {
+            mutations.forEach(mutation -> mutation.apply(cp1));
+            var causes = diagnoseWithoutDataLoss();
+            for (int index = 0; index < mutations.size(); index++) {
+                assertThat(causes.get(index).text())
+                        .containsPattern(mutations.get(index).setting());
+            }
+            assertThat(causes).anySatisfy(cause -> assertThat(cause.text()).contains("could not restart", "snap/db"));
+            operator.paste(causes.get(0).steps().getFirst().script());
+            operator.paste(causes.get(1).steps().getFirst().script());
+            Poller.pollUntil("the binding", TIMEOUT, () -> binding.hasEffect(cp1) ? "access is denied" : "");
+            assertThat(run(cp1, "kube get apiservices")).doesNotContain(api.setting());
+        } finally {
+            run(cp2, "mv /var/lib/etcd/db /var/lib/etcd/member/snap/db");
+            mutations.forEach(mutation -> mutation.revert(cp1));
+        }
+    }
+
     @Test
     @Tag("thorough")
-    void separatesUnrelatedFaultsOnTwoHosts() throws IOException {
-        breakComponent(cp1, API_SERVER, "sed -i s/=NodeRestriction/=PodSecurityPolicy/ " + manifestOf(API_SERVER));
-        breakComponent(cp2, API_SERVER, "sed -i s/=Node,RBAC/=Node,RABC/ " + manifestOf(API_SERVER));
+    void repairsRejectedProbesAndDeletedNodeOnDifferentHosts() throws IOException {
+        var node = ObjectMutation.deleteNode(cp3);
+        cluster.change(cp2, List.of(API_SERVER), addFlag(API_SERVER, "--anonymous-auth=false"));
+        cluster.awaitComponents();
+        node.apply(cp3);
+        try {
+            var causes = diagnoseWithoutDataLoss();
+            var probes = causes.stream()
+                    .filter(cause -> cause.text().contains("--anonymous-auth"))
+                    .toList();
+            assertThat(probes).map(RootCause::hosts).containsExactly(List.of("cp2"));
+            operator.paste(probes.getFirst().steps().getFirst().script());
+            var missing = causes.stream()
+                    .filter(cause -> node.isNamedIn(cause.text()))
+                    .findFirst()
+                    .orElseThrow();
+            operator.paste(missing.steps().getFirst().script());
+            assertThat(run(cp2, "cat " + manifestOf(API_SERVER))).doesNotContain("anonymous-auth");
+            Poller.pollUntil("the node", TIMEOUT, () -> node.hasEffect(cp3) ? "cp3 is not registered" : "");
+        } finally {
+            node.revert(cp3);
+        }
+    }
 
-        var causes = diagnoseWithoutDataLoss().stream()
-                .limit(2)
-                .sorted(Comparator.comparing(cause -> cause.hosts().toString()))
-                .toList();
-
-        assertThat(causes).map(RootCause::hosts).containsExactly(List.of("cp1"), List.of("cp2"));
-        assertThat(causes.getFirst().text()).contains("PodSecurityPolicy").doesNotContain("RABC");
-        assertThat(causes.getLast().text()).contains("RABC").doesNotContain("PodSecurityPolicy");
-        follow(causes.getFirst(), () -> cluster.repair(cp1));
-        follow(causes.getLast(), () -> cluster.repair(cp2));
-        cluster.awaitWorking(cp1);
+    /** The role still has rules, so only the log of the controller and the object that waits show the fault. */
+    @Test
+    @Tag("thorough")
+    void findsControllerThatLacksOnePermission() {
+        var role = "clusterrole/system:controller:statefulset-controller";
+        run(
+                cp1,
+                "kube get " + role + " -o yaml | grep -Ev '^  (uid|resourceVersion):' >$saved/rbac.yaml\n"
+                        + "sed /controllerrevisions/s/$/-old/ $saved/rbac.yaml | kube replace -f -");
+        try {
+            fleet.changeObject("POST", "/apis/apps/v1/namespaces/default/statefulsets", """
+                {"metadata": {"name": "waiting"}, "spec": {"replicas": 0, "selector": {"matchLabels": {"app": "waiting"}}, "template": {
+                  "metadata": {"labels": {"app": "waiting"}}, "spec": {"containers": [{"name": "pause", "image": "pause"}]}}}}
+                """);
+            Poller.pollUntil("the report of the waiting object", TIMEOUT.multipliedBy(2), () -> {
+                var text = JsonDiagnosis.obtain(operator).toString();
+                return text.contains("default/waiting has not been processed")
+                                && text.contains("statefulset-controller lacks the permissions")
+                        ? ""
+                        : text;
+            });
+        } finally {
+            run(cp1, "kube delete --ignore-not-found statefulset waiting; kube replace -f $saved/rbac.yaml");
+        }
     }
 
     @Test

@@ -15,10 +15,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record JsonDiagnosis(CliResult result, String status, List<RootCause> causes) {
     /** A cause, whose text consists of the summary and the evidence. */
-    record RootCause(String kind, List<String> hosts, String text, List<Advice> steps) {}
+    record RootCause(String kind, boolean isError, List<String> hosts, String text, List<Advice> steps) {}
 
     /** A suggested step. The script is empty if the step has no commands. */
-    record Advice(String script, String cost, boolean isMarkedAsLosingData) {
+    record Advice(String description, String script, String cost, boolean isMarkedAsLosingData) {
         private static final Pattern DESTRUCTIVE = Pattern.compile("apply restore|kubeadm reset|\\brm .*/var/lib/etcd");
         private static final Pattern DENIAL = Pattern.compile("\\b(no|nothing|without)\\b[^,;]*");
         private static final Pattern LOSS = Pattern.compile("\\b(loss|lost|loses?|discard(s|ed))\\b");
@@ -64,11 +64,13 @@ record JsonDiagnosis(CliResult result, String status, List<RootCause> causes) {
     private static RootCause parseCause(JsonNode line) {
         return new RootCause(
                 line.required("kind").asString(),
+                !line.required("warning").asBoolean(),
                 listStrings(line.path("hosts")),
                 line.required("summary").asString() + "\n" + String.join("\n", listStrings(line.path("evidence"))),
                 line.required("steps")
                         .valueStream()
                         .map(step -> new Advice(
+                                step.required("description").asString(),
                                 String.join("\n", listStrings(step.required("commands"))),
                                 step.required("cost").asString(),
                                 step.required("losesData").asBoolean()))

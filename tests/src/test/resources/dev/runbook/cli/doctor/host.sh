@@ -74,6 +74,11 @@ request_etcd() {
         --key "$pki/healthcheck-client.key" "$@"
 }
 
+kube() {
+    kubectl --kubeconfig "$saved/etc/kubernetes/admin.conf" --server https://127.0.0.1:6443 --tls-server-name kubernetes \
+        --cache-dir "$saved/cache" --request-timeout 15s "$@"
+}
+
 request_local() {
     curl -sS --max-time 3 --fail --insecure "$1"
 }

@@ -126,7 +126,7 @@ record ControllerReader(Kubectl server) {
         var status = object.path("status");
         long generation = object.at("/metadata/generation").asLong(0);
         // For Jobs and Pods, a start time or a condition shows that they were processed.
-        boolean isBehind = status.has("observedGeneration") && !status.has("phase")
+        boolean isBehind = (status.has("observedGeneration") && !status.has("phase"))
                 ? status.path("observedGeneration").asLong(0) < generation
                 : !status.has("startTime")
                         && (!status.has("conditions") || object.at("/spec").has("replicas"));
