@@ -111,7 +111,7 @@ final class BackupCreateCommand implements Callable<Integer> {
         var terminal = Terminal.forCurrentProcess(output);
         var members = createMemberSelector();
         var chosen = members.selectMemberForBackup(parseEndpoints());
-        chosen.skipReasons().forEach(reason -> terminal.printNote("runbook: " + reason));
+        chosen.warnings().forEach(reason -> terminal.printNote("runbook: " + reason));
         var target = new BackupTarget(
                 url.replaceFirst("/+$", ""),
                 BackupName.generateForNewBackup(url, Instant.now(), chosen.revision())
@@ -127,6 +127,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                 minutes == null ? StreamSnapshot.computeSnapshotTimeout(chosen.size()) : Duration.ofMinutes(minutes),
                 (bytes, total) -> progress.onProgress("snapshot of " + chosen.name(), bytes, total));
         var manifest = writeBackup(writer, target, source);
+        DefaultBackupWriter.findWarning(manifest).ifPresent(warning -> terminal.printNote("runbook: " + warning));
         terminal.printResult(
                 BackupFormatter.toJsonLine(manifest, target.signingKey().isPresent()),
                 target.location() + ": snapshot of " + chosen.name() + ", "

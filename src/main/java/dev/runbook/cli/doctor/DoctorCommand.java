@@ -14,9 +14,13 @@ import dev.runbook.cli.terminal.ReportFile;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cluster.health.HealthHistory;
 import dev.runbook.cluster.health.MemberHealth;
+import dev.runbook.controlplane.action.ControlPlaneProbe.BestEffortConsistencyProbe;
+import dev.runbook.controlplane.client.MemberComparison;
+import dev.runbook.controlplane.facts.ClusterFacts;
+import dev.runbook.controlplane.model.BackupTarget;
+import dev.runbook.doctor.diagnosis.Diagnoser;
 import dev.runbook.doctor.diagnosis.Diagnosis;
 import dev.runbook.doctor.evidence.Evidence;
-import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.formats.crypto.AgeDecryptionKeys;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.reporting.DiagnosisMetrics;
@@ -24,6 +28,8 @@ import dev.runbook.reporting.HealthReportPage;
 import dev.runbook.reporting.json.DiagnosisJsonMapper;
 import dev.runbook.reports.live.TerminalStatusLine;
 import dev.runbook.runner.UsageException;
+import dev.runbook.steps.shared.LatestBackup;
+import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +39,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -119,21 +130,20 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         var terminal = Terminal.forCurrentProcess(output);
         var inventories = inventory.requireInventories();
-        var backup = findLatestBackup(terminal);
+        var latest = findLatestBackups(terminal);
         var opened = DoctorSession.open(terminal, inventories, output.inventoryArguments(), connections);
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT.number();
         }
         try (var session = opened.get()) {
             var history = new HealthHistory(intervals, session.clock());
+            var hashed = Optional.<MemberComparison>empty();
             while (true) {
-                var evidence = session.collectEvidence(List.of(), !watch).withBackup(backup);
-                if (!watch) {
-                    evidence = session.awaitSettled(evidence);
-                }
-                if (intervals > 0 && evidence.canMeasureLatency() && !session.needsConfirmation(evidence)) {
-                    evidence = evidence.withMeasurements(
-                            measureMemberHealth(session, evidence, history, watch ? 0 : intervals));
+                var earlier = hashed;
+                var evidence = gatherEvidence(
+                        session, found -> session.compareCopies(found, latest, earlier), history, intervals);
+                if (evidence.facts().largestDatabaseBytes() > BestEffortConsistencyProbe.MAX_HASHED_BYTES) {
+                    hashed = Optional.of(evidence.members());
                 }
                 var examination = session.diagnose(evidence, expiryWarning);
                 evidence = examination.evidence();
@@ -147,14 +157,59 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
+    /** Gathers the evidence, and measures the latencies meanwhile. Each round of {@code --watch} adds one sample. */
+    private Evidence gatherEvidence(
+            DoctorSession session, UnaryOperator<Evidence> compareCopies, HealthHistory history, long intervals)
+            throws InterruptedException {
+        var cancelled = new CountDownLatch(1);
+        Function<ClusterFacts, List<MemberHealth>> measure =
+                facts -> measureMemberHealth(session, facts, history, watch ? 0 : intervals, cancelled);
+        var running = new ArrayList<Supplier<List<MemberHealth>>>();
+        try {
+            var first = session.collectEvidence(List.of(), !watch, facts -> {
+                if (intervals > 0 && !watch) {
+                    running.add(NodeSet.startAsync(() -> measure.apply(facts)));
+                }
+            });
+            var evidence = compareCopies.apply(watch ? first : session.awaitSettled(first));
+            if (intervals == 0 || !evidence.canMeasureLatency() || session.needsConfirmation(evidence)) {
+                return evidence;
+            }
+            // A measurement is repeated if the cluster has changed since, or if the load of the other checks may have
+            // slowed a member down.
+            return running.stream()
+                    .map(Supplier::get)
+                    .map(evidence::withMeasurements)
+                    .findFirst()
+                    .filter(measured -> measured.time().equals(first.time()) && !Diagnoser.hasSlowMember(measured))
+                    .orElseGet(() -> evidence.withMeasurements(measure.apply(evidence.facts())));
+        } finally {
+            cancelled.countDown();
+            for (var measurement : running) {
+                // The history must not change while the report is written.
+                var _ = measurement.get();
+            }
+        }
+    }
+
     /** Takes one sample, and then one more after each of the given number of intervals. */
     private static List<MemberHealth> measureMemberHealth(
-            DoctorSession session, Evidence evidence, HealthHistory history, long intervals)
-            throws InterruptedException {
-        history.addSample(session.nodes(), evidence.facts());
-        for (long count = 0; count < intervals; count++) {
-            Thread.sleep(SAMPLE_INTERVAL);
-            history.addSample(session.nodes(), evidence.facts());
+            DoctorSession session,
+            ClusterFacts facts,
+            HealthHistory history,
+            long intervals,
+            CountDownLatch cancelled) {
+        long next = System.nanoTime();
+        try {
+            for (long count = 0; count <= intervals; count++) {
+                history.addSample(session.nodes(), facts);
+                next += SAMPLE_INTERVAL.toNanos();
+                if (count < intervals && cancelled.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    break;
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
         return history.computeHealth();
     }
@@ -166,9 +221,9 @@ public final class DoctorCommand implements Callable<Integer> {
         return diagnosis.causes().isEmpty() ? ExitCode.DONE : ExitCode.CHANGES;
     }
 
-    private Optional<LatestBackup> findLatestBackup(Terminal terminal) throws IOException, UsageException {
+    private List<LatestBackup> findLatestBackups(Terminal terminal) throws IOException, UsageException {
         if (backups == null) {
-            return Optional.empty();
+            return List.of();
         }
         var location = BackupLocation.parse(
                 backups.contains("://")
@@ -183,7 +238,13 @@ public final class DoctorCommand implements Callable<Integer> {
             if (found.backup().isEncrypted() && connector.readAgeIdentities().equals(AgeDecryptionKeys.NONE)) {
                 keyOptions.addAll(List.of("--identity", "KEY_FILE"));
             }
-            return Optional.of(LatestBackup.of(location.store(), found.backup(), keyOptions));
+            var all = new ArrayList<>(List.of(LatestBackup.of(location.store(), found.backup(), keyOptions)));
+            for (var name : found.uncontinued()) {
+                var selector = new BackupLocation.BackupSelector.BackupNameSelector(name, BackupTarget.SNAPSHOT);
+                var earlier = BackupFinder.findBackup(store, selector, connector.readAllowedSigners(), Instant.now());
+                all.add(LatestBackup.of(location.store(), earlier.backup(), keyOptions));
+            }
+            return all;
         }
     }
 

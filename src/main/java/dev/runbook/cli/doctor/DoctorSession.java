@@ -9,6 +9,9 @@ import dev.runbook.cli.inventory.SudoPasswordProvider;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cluster.facts.RunningClusterReader;
+import dev.runbook.controlplane.client.MemberComparison;
+import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.doctor.diagnosis.Diagnoser;
 import dev.runbook.doctor.diagnosis.Diagnosis;
 import dev.runbook.doctor.diagnosis.ShellCommandBuilder;
@@ -20,6 +23,7 @@ import dev.runbook.inventory.source.SudoPasswordAvailability;
 import dev.runbook.runner.LockOwnerName;
 import dev.runbook.runner.ProgressTracker;
 import dev.runbook.runner.UsageException;
+import dev.runbook.steps.shared.LatestBackup;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** The connections to the control plane hosts of an inventory, for gathering evidence and diagnosing it. */
 record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellCommandBuilder commands)
@@ -85,9 +90,13 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
 
     /** Gathers the evidence. The hosts that a known problem reports as unreachable are not tried again. */
     Evidence collectEvidence(List<Problem> known, boolean showsProgress) {
+        return collectEvidence(known, showsProgress, _ -> {});
+    }
+
+    Evidence collectEvidence(List<Problem> known, boolean showsProgress, Consumer<ClusterFacts> onFacts) {
         try (var progress =
                 showsProgress ? FactGatheringProgress.start(terminal, nodes(), clock()) : ProgressTracker.NONE) {
-            return collector.collect(known, progress::onHostFinished);
+            return collector.collect(known, progress::onHostFinished, onFacts);
         }
     }
 
@@ -101,6 +110,20 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
                 reason -> terminal.printNote(
                         "Watching the cluster for up to " + ServiceEvidence.STARTUP_PERIOD.toSeconds()
                                 + " s before a second examination, because " + reason + "."));
+    }
+
+    /**
+     * Compares the members with each other and with the backups.
+     *
+     * @param backups the latest backup, followed by the earlier backups whose writes it may lack
+     * @param earlier a comparison of the members to use instead, because hashing a large database delays writes
+     */
+    Evidence compareCopies(Evidence evidence, List<LatestBackup> backups, Optional<MemberComparison> earlier) {
+        var reader = new RunningClusterReader(nodes(), evidence.facts());
+        var compared = backups.stream()
+                .map(backup -> backup.withCluster(reader.readFingerprint(backup.data())))
+                .toList();
+        return evidence.withCopies(earlier.orElseGet(reader::compareMembers), LatestBackup.select(compared));
     }
 
     /** A diagnosis with the latest evidence on which it rests. */
@@ -122,7 +145,8 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
         terminal.printNote("Examining the hosts again in " + Diagnoser.CONFIRMATION_PAUSE.toSeconds()
                 + " s to confirm the diagnosis.");
         Thread.sleep(Diagnoser.CONFIRMATION_PAUSE);
-        var repeated = collectEvidence(List.of(), false).withBackup(evidence.backup());
+        var repeated = compareCopies(
+                collectEvidence(List.of(), false), evidence.backup().stream().toList(), Optional.empty());
         return new Examination(repeated, Diagnoser.diagnose(repeated, Optional.of(evidence), commands, expiryWarning));
     }
 

@@ -20,10 +20,10 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.step.BackupResolver;
 import dev.runbook.controlplane.step.SignatureStatus;
 import dev.runbook.controlplane.step.SnapshotFacts;
-import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.formats.crypto.BackupCryptoException;
 import dev.runbook.formats.crypto.DecodingStreams;
 import dev.runbook.runner.UsageException;
+import dev.runbook.steps.shared.LatestBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -191,8 +191,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                     .map(backup -> new StoredSnapshot(
                             resolveLocalPath(backup.location()).orElseThrow(),
                             backup.taken(),
-                            backup.revision(),
-                            backup.clusterId()))
+                            backup.data().revision(),
+                            backup.data().clusterId()))
                     .toList();
         } catch (IOException | UsageException e) {
             throw new IOException(CommandError.of(e).map(CommandError::text).orElse(e.getMessage()), e);

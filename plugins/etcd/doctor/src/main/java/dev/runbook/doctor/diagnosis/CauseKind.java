@@ -1,8 +1,8 @@
 package dev.runbook.doctor.diagnosis;
 
 /**
- * The kinds of root causes, in the order in which they are reported. A cause that prevents the fix of another cause
- * comes first, and otherwise the cause with the greater impact.
+ * The kinds of root causes, in the order in which causes with the same {@link Impact} are reported. A cause that
+ * prevents the fix of another cause comes first.
  */
 public enum CauseKind {
     DATA_FILES_DELETED,
@@ -12,6 +12,7 @@ public enum CauseKind {
     FORCE_NEW_CLUSTER,
     DATA_DIRECTORY_CHANGED,
     SPLIT_CLUSTER,
+    CLUSTER_LACKS_WRITES,
     DISK_NOT_MOUNTED,
     DISK_READ_ONLY,
     DISK_FULL,
@@ -36,6 +37,7 @@ public enum CauseKind {
     HOST_UNREACHABLE,
     MEMBER_VERSION,
     CORRUPT_ALARM,
+    MEMBER_DATA_DIFFERS,
     UNPROMOTED_LEARNER,
     MEMBER_WITHOUT_HOST,
     FOREIGN_MEMBER,
@@ -43,10 +45,12 @@ public enum CauseKind {
     NOT_A_MEMBER,
     STALE_ALARM,
     DATABASE_FULL,
-    API_SERVER_ENDPOINT,
+
     ENDPOINT_DOWN,
     ADMISSION_WEBHOOK,
     ADMISSION_POLICY,
+    CONTROLLER_BLOCKED,
+    API_EXTENSION,
     CONFIGURATION_DIFFERS,
     UNKNOWN,
     LEASE_EXPIRED,

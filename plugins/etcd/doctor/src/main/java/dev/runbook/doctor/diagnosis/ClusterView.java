@@ -3,6 +3,8 @@ package dev.runbook.doctor.diagnosis;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.api.model.Problem;
+import dev.runbook.controlplane.configuration.HostConfiguration;
+import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
@@ -18,7 +20,6 @@ import dev.runbook.doctor.evidence.HostEvidence;
 import dev.runbook.doctor.evidence.MemberStorage;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.MemberDiagnostics;
-import dev.runbook.steps.shared.RecoverySource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -286,10 +287,9 @@ final class ClusterView {
         return findSeparatedPeer().filter(host -> dataStateOf(host) == MemberDataState.FOREIGN);
     }
 
-    boolean isMajorityWithEqualHashes(List<HostFacts> hosts) {
-        var hashes =
-                hosts.stream().flatMap(host -> storageOf(host).hash().stream()).toList();
-        return hashes.size() >= quorumSize() && hashes.stream().distinct().count() == 1;
+    /** Returns the hosts of the majority whose members have the same data, or an empty list if there is none. */
+    List<String> listAgreeingMajority() {
+        return evidence.members().findMajority(countVoters());
     }
 
     /** Returns the status of the member with the highest revision, preferring members that have a leader. */
@@ -357,6 +357,34 @@ final class ClusterView {
     boolean canReach(HostFacts from, List<String> peerUrls) {
         return peerUrls.stream()
                 .anyMatch(url -> evidenceOf(from).peerProbes().get(url) instanceof ProbeResult.ProbeSuccess);
+    }
+
+    boolean isWorking(HostFacts host, String component) {
+        if (HostConfiguration.RUNTIMES.contains(component)) {
+            return evidenceOf(host).runtimeFailure().isEmpty();
+        }
+        return ComponentState.of(host, component).hasProcess()
+                && evidence.services().findSymptom(host.host(), component).isEmpty()
+                && (!component.equals(ControlPlaneComponent.ETCD)
+                        || host.findMemberStatusIfLeaderKnown().isPresent())
+                && (!component.equals(ControlPlaneComponent.API_SERVER)
+                        || evidenceOf(host).apiServerFailure().isEmpty());
+    }
+
+    List<HostFacts> listWorkingHosts(String component) {
+        return reachableHosts().stream()
+                .filter(host -> isWorking(host, component))
+                .toList();
+    }
+
+    /** Returns the control plane hosts that may be down, or whose API server is missing or not ready. */
+    List<String> listHostsWithoutApi() {
+        return facts().hostsInGroup("kube_control_plane").stream()
+                .filter(name -> Optional.ofNullable(facts().hosts().get(name))
+                        .map(host -> ApiServerFacts.of(host).isEmpty()
+                                || evidenceOf(host).apiServerFailure().isPresent())
+                        .orElseGet(() -> hostsThatMayBeDown().contains(name)))
+                .toList();
     }
 
     ComponentLog etcdLogOf(HostFacts host) {
@@ -434,9 +462,8 @@ final class ClusterView {
      */
     private boolean isDataElsewhereOutdated() {
         long reach = etcdHosts().stream()
-                .flatMap(host -> streamDataElsewhere(host)
-                        .map(copy -> new RecoverySource.Directory(host.host(), copy.data(), false, Optional.empty())))
-                .mapToLong(RecoverySource::highestRevision)
+                .flatMap(this::streamDataElsewhere)
+                .mapToLong(copy -> copy.data().fingerprint().highestRevision())
                 .max()
                 .orElse(0);
         return evidence.backup().filter(backup -> backup.revision() > reach).isPresent()

@@ -9,6 +9,7 @@ import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.doctor.evidence.ComponentState;
+import dev.runbook.doctor.evidence.ServiceObservation.MemberFileFault;
 import dev.runbook.etcd.config.startup.EtcdFlags;
 import dev.runbook.steps.rolling.MemberWithOutdatedVersion;
 import dev.runbook.steps.shared.ApiServerAddress;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 /** Checks the etcd member of one host: its configuration, its version, its data and its process. */
 record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts host) {
     private static final Pattern CERTIFICATE_ERROR = Pattern.compile("x509: |tls: (?:bad|unknown) certificate");
+    private static final Pattern CANNOT_FOLLOW = Pattern.compile("failed to publish|publish error|tocommit");
     private static final Pattern SLOW_SYNC = Pattern.compile("slow fdatasync|sync duration of");
 
     /** Returns the cause that the evidence identifies for the member. */
@@ -44,6 +46,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                         && cause.kind() != CauseKind.MEMBER_VERSION))
                 .or(this::checkVersion)
                 .or(this::checkMemberData)
+                .or(this::checkFilesOfRunningMember)
                 .or(() -> startup)
                 .or(this::checkConfigurationReadable);
     }
@@ -66,10 +69,33 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                         host,
                         "--force-new-cluster is set, so etcd removes all other members at its next start",
                         List.of(),
-                        NextStep.createInspectionStep(
-                                "Remove the setting, which may also be the variable ETCD_FORCE_NEW_CLUSTER. Do not"
-                                        + " start or restart the member before that.",
-                                createEtcdComponentChecks().formatShowConfiguration())));
+                        "Remove the setting, which may also be the variable ETCD_FORCE_NEW_CLUSTER. Do not"
+                                + " start or restart the member before that."));
+    }
+
+    private Optional<Cause> checkFilesOfRunningMember() {
+        var faults = cluster.evidence().services().stream(MemberFileFault.class).toList();
+        var own = faults.stream()
+                .filter(fault -> fault.host().equals(host.host()))
+                .findFirst();
+        if (own.isEmpty() || cluster.dataStateOf(host) != ClusterView.MemberDataState.INTACT) {
+            return Optional.empty();
+        }
+        var evidence = List.of(own.get().description());
+        if (own.get().lacksPermission()) {
+            return createEtcdComponentChecks().describeDeniedDataDirectory(evidence);
+        }
+        var step = cluster.healthyHosts().size() - faults.size() >= cluster.quorumSize()
+                ? buildRejoinStep()
+                : new NextStep(
+                        "Too few other members could restart. Copy the open database now. The copy contains all Secrets,"
+                                + " and can be restored with -e skip_hash_check=true.",
+                        List.of(commands.formatSaveOutput(
+                                host, List.of("sh", "-c", QuorumChecks.PRINT_OPEN_DATABASE), "rescued.db")),
+                        "the member pauses during the copy, no data loss");
+        var summary = "etcd is running, but could not restart with its data files";
+        return Optional.of(Cause.onHost(
+                CauseKind.MEMBER_DATA_LOST, host, summary, evidence, step.withPrefix("Do not restart etcd.")));
     }
 
     private Optional<Cause> checkConfigurationReadable() {
@@ -77,17 +103,13 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 ? host.problems().stream()
                         .filter(Problem::isError)
                         .findFirst()
+                        // The hint of that problem is written for a plan.
                         .map(problem -> Cause.onHost(
-                                        CauseKind.INVALID_CONFIGURATION,
-                                        host,
-                                        problem.summary(),
-                                        List.of(),
-                                        // The hint of that problem is written for a plan.
+                                        CauseKind.INVALID_CONFIGURATION, host, problem.summary(), List.of())
+                                .withAlternative(NextStep.fromHint(
                                         problem.code().equals("member-config")
-                                                ? NextStep.createManualStep(
-                                                        "Correct the manifest or the unit of etcd, then run doctor"
-                                                                + " again.")
-                                                : NextStep.fromHint(problem.next()))
+                                                ? "correct the manifest or the unit of etcd, then run doctor again"
+                                                : problem.next()))
                                 .withComponent(ETCD))
                 : Optional.empty();
     }
@@ -135,9 +157,17 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 Optional.of(describeLostData(
                         "the member's data is damaged",
                         cluster.describeDamage(host).orElseThrow()));
-            case INTACT -> isOutsideMemberList() ? Optional.of(describeNonMember()) : Optional.empty();
+            case INTACT -> isOutsideMemberList() ? Optional.of(describeNonMember()) : checkEmptyMember();
             case UNKNOWN -> Optional.empty();
         };
+    }
+
+    /** Reports a member that has started without data, and whose own Raft log keeps it from following the leader. */
+    private Optional<Cause> checkEmptyMember() {
+        return ClusterView.findRecoverableData(host)
+                .filter(data -> cluster.hasQuorum() && data.fingerprint().hasNeverStoredKey())
+                .flatMap(_ -> cluster.etcdLogOf(host).findLastMessage(CANNOT_FOLLOW))
+                .map(message -> describeLostData("the member has no data and cannot join", "etcd log: " + message));
     }
 
     /** Returns whether the member list lacks the host's member, or has given the host's peer URL to a new member. */
@@ -201,7 +231,16 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                         "If the member was removed on purpose, remove the host from the inventory."));
     }
 
-    String formatBackupName() {
+    /** Builds the step that gives every host the data of this running member. */
+    NextStep buildKeepDataStep() {
+        return new NextStep(
+                "To keep the data of " + host.host() + ", restore that data on every host.",
+                List.of(formatBackupCommand(), commands.formatApply("restore", "snapshot=" + formatBackupName())),
+                "the API is unavailable during the restore; writes that only the other hosts have accepted are lost,"
+                        + " but their old files are kept");
+    }
+
+    private String formatBackupName() {
         return host.host() + "-r" + host.memberStatus().orElseThrow().revision() + ".db";
     }
 
@@ -275,8 +314,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 .or(() -> log.findLastMessage(CERTIFICATE_ERROR).map(this::describeRejectedCertificate))
                 .or(() -> log.findLastMessage(SLOW_SYNC)
                         .filter(_ -> host.memberStatus().isEmpty() && isReachableOnPeerPort() && cluster.hasQuorum())
-                        .map(message -> new LatencyChecks(cluster, commands)
-                                .describeSlowDisk(List.of(host.host()), List.of("etcd log: " + message))))
+                        .map(message -> LatencyChecks.describeSlowDisk(host, List.of("etcd log: " + message))))
                 .or(this::describeUnresponsiveMember);
     }
 
@@ -294,18 +332,12 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
     }
 
     private Cause describeRejectedCertificate(String message) {
-        var file = host.member().orElseThrow().flags().get("peer-cert-file");
-        var description = "Compare the issuer and the names of the peer certificate with those on the other hosts.";
         return Cause.onHost(
                 CauseKind.CERTIFICATE_REJECTED,
                 host,
                 "the member has no leader, and certificates are rejected on its connections",
                 List.of("etcd log: " + message),
-                file == null
-                        ? NextStep.createManualStep(description)
-                        : NextStep.createInspectionStep(
-                                description,
-                                commands.formatOnHost(host, "openssl", "x509", "-noout", "-text", "-in", file)));
+                "Compare the issuer and the names of the peer certificate with those on the other hosts.");
     }
 
     private Optional<Cause> describeUnresponsiveMember() {

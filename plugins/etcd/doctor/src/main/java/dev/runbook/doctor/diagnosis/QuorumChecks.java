@@ -3,12 +3,13 @@ package dev.runbook.doctor.diagnosis;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.Severity;
 import dev.runbook.controlplane.facts.HostFacts;
-import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.doctor.diagnosis.ClusterView.MemberDataState;
 import dev.runbook.doctor.evidence.ComponentState;
-import dev.runbook.doctor.evidence.LatestBackup;
+import dev.runbook.etcd.copies.DataFingerprint.LogPosition;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.DataConflict;
+import dev.runbook.steps.shared.LatestBackup;
 import dev.runbook.steps.shared.LiveEtcdCluster;
 import dev.runbook.steps.shared.MemberDiagnostics;
 import dev.runbook.steps.shared.RecoverySource;
@@ -26,22 +27,23 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     private static final String RESTORE_DOWNTIME = "the API stays unavailable until the restore ends";
 
     private static final String SHORT_DOWNTIME = "the API is unavailable during the restore";
+    private static final String RELEASE_BACKUP =
+            "If the cluster has the right data, take a new backup, and then name the old"
+                    + " backup in `runbook backups prune --delete`.";
 
     /** Orders logs as a Raft election does. A longer log from an earlier term may lack acknowledged writes. */
-    private static final Comparator<HostFacts> BY_LOG = Comparator.<HostFacts>comparingLong(
-                    host -> ClusterView.findRecoverableData(host)
-                            .map(MemberDataOnDisk.RecoverableData::term)
-                            .orElse(0L))
-            .thenComparingLong(host -> ClusterView.findRecoverableData(host)
-                    .map(MemberDataOnDisk.RecoverableData::index)
-                    .orElse(0L));
+    private static final Comparator<HostFacts> BY_LOG = Comparator.comparing(
+            host -> ClusterView.findRecoverableData(host)
+                    .flatMap(data -> data.fingerprint().log())
+                    .orElse(new LogPosition(0, 0)),
+            LogPosition.ORDER);
 
     /**
      * A shell command that pauses etcd and writes its open database file to standard output. The pause keeps the copy
      * consistent. A snapshot cannot be used, because etcd 3.5.16 never finishes sending a snapshot of a deleted
      * database.
      */
-    private static final String PRINT_OPEN_DATABASE = "pid=$(pidof etcd) && db=$(find \"/proc/$pid/fd\" -lname"
+    static final String PRINT_OPEN_DATABASE = "pid=$(pidof etcd) && db=$(find \"/proc/$pid/fd\" -lname"
             + " \"*/snap/db*\") && trap \"kill -CONT $pid\" EXIT HUP INT && kill -STOP $pid && cat \"$db\"";
 
     /**
@@ -51,7 +53,9 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         if (cluster.findHostThatRemovedPeers().isPresent()) {
             return Optional.empty();
         }
-        return checkDeletedFiles().or(() -> cluster.hasQuorum() ? checkRevisionAgainstBackup() : checkLostQuorum());
+        return checkDeletedFiles()
+                .or(this::checkLackingWrites)
+                .or(() -> cluster.hasQuorum() ? Optional.empty() : checkLostQuorum());
     }
 
     private List<String> listEtcdHostsThatMayBeDown() {
@@ -187,7 +191,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         + ClusterView.findRecoverableData(host)
                                 .map(data -> ", up to Raft index " + data.index())
                                 .orElse("")
-                        + toSource(host)
+                        + RecoverySource.ofMember(host)
                                 .map(source -> ", at " + source.describeRevision())
                                 .orElse("");
             case MISSING -> host.member().orElseThrow().data().path() + " contains no write-ahead log";
@@ -226,17 +230,19 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     /** Returns a step for the survivors, for the newest copy and for the backup, with the newest data first. */
     private List<NextStep> buildRecoverySteps(List<HostFacts> survivors, List<HostFacts> intact) {
         var directories = RecoverySource.listDirectories(cluster.facts());
-        var backup = cluster.evidence().backup().filter(found -> survivors.isEmpty() || isOfThisCluster(found));
+        var backup = cluster.evidence().backup().filter(found -> survivors.isEmpty() || found.isOf(cluster.facts()));
         var known = new ArrayList<RecoverySource>(directories);
         backup.ifPresent(found -> known.add(found.toSource()));
         var survivor = RecoverySource.findNewest((intact.isEmpty() ? survivors : intact)
-                .stream().flatMap(host -> toSource(host).stream()).toList());
+                .stream()
+                        .flatMap(host -> RecoverySource.ofMember(host).stream())
+                        .toList());
 
         var options = new LinkedHashMap<RecoverySource, NextStep>();
         survivor.ifPresent(found -> options.put(found, buildRestoreFromSurvivorStep(survivors, intact)));
         var copies =
                 directories.stream().filter(directory -> !directory.ownData()).toList();
-        selectNewest(copies, known)
+        RecoverySource.selectNewest(copies, known)
                 .filter(copy -> survivor.map(copy::isNewerThan).orElse(true))
                 .ifPresent(copy -> options.put(copy, buildRestoreFromCopyStep(copy, directories)));
         backup.filter(found ->
@@ -257,8 +263,8 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
             steps.add(buildRestoreFromSurvivorStep(survivors, intact));
         }
         while (!options.isEmpty()) {
-            steps.add(options.remove(
-                    selectNewest(List.copyOf(options.keySet()), known).orElseThrow()));
+            steps.add(options.remove(RecoverySource.selectNewest(List.copyOf(options.keySet()), known)
+                    .orElseThrow()));
         }
         if (survivors.isEmpty() && backup.isEmpty()) {
             steps.add(NextStep.createInspectionStep(
@@ -284,28 +290,6 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 description,
                 List.of((command + " " + CommandText.formatCommandLine(keyOptions)).strip()),
                 RESTORE_DOWNTIME + "; writes that never reached the surviving log are lost");
-    }
-
-    /** Describes the data of a host's member. The status is used if the files of a running member were not readable. */
-    private static Optional<RecoverySource> toSource(HostFacts host) {
-        return ClusterView.findRecoverableData(host)
-                .<RecoverySource>map(data -> new RecoverySource.Directory(host.host(), data, true, Optional.empty()))
-                .or(() -> host.memberStatus()
-                        .map(status ->
-                                new RecoverySource.Snapshot(status.revision(), status.clusterId(), Optional.empty())));
-    }
-
-    /** Returns the newest source. Data that a restore has replaced is selected only if there is no other data. */
-    private static <S extends RecoverySource> Optional<S> selectNewest(List<S> sources, List<RecoverySource> known) {
-        return RecoverySource.findNewest(sources.stream()
-                        .filter(source -> !source.isReplacedByRestore(known))
-                        .toList())
-                .or(() -> RecoverySource.findNewest(sources));
-    }
-
-    private boolean isOfThisCluster(LatestBackup backup) {
-        return cluster.facts().members().stream()
-                .anyMatch(member -> !Collections.disjoint(member.peerUrls(), backup.peerUrls()));
     }
 
     private NextStep buildRestoreFromBackupStep(LatestBackup backup, Optional<RecoverySource> survivor) {
@@ -397,45 +381,64 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         "rescued-" + cluster.evidence().time().getEpochSecond() + ".db"));
     }
 
-    /** Reports a working cluster that is behind its own backup, as after a start with empty data directories. */
-    private Optional<Cause> checkRevisionAgainstBackup() {
-        long revision = cluster.status().orElseThrow().revision();
-        return cluster.evidence()
+    /** Reports members that may lack the writes of a stopped member or of the backup, as after a start without data. */
+    private Optional<Cause> checkLackingWrites() {
+        var conflict = DataConflict.find(cluster.facts(), cluster.hasQuorum());
+        var backup = cluster.evidence()
                 .backup()
-                .filter(backup -> backup.revision() > revision)
-                .filter(this::isOfThisCluster)
+                .filter(found -> found.isOf(cluster.facts()))
+                .filter(found -> cluster.hasQuorum() ? found.isMissingFromCluster() : conflict.isPresent())
                 // The missing data may be on an unmounted disk or in another directory, which is reported instead.
                 .filter(_ -> cluster.etcdHosts().stream()
                         .allMatch(host -> ClusterView.findMissingMount(host).isEmpty()
-                                && cluster.dataStateOf(host) != MemberDataState.DISPLACED))
-                .map(backup -> new Cause(
-                        CauseKind.ALL_DATA_LOST,
-                        Severity.ERROR,
+                                && cluster.dataStateOf(host) != MemberDataState.DISPLACED));
+        var steps = new ArrayList<NextStep>();
+        var evidence = new ArrayList<String>();
+        conflict.ifPresent(found -> {
+            evidence.add(found.describe() + ". Do not start that member, because the others would overwrite its data.");
+            steps.addAll(buildConflictSteps(found));
+        });
+        boolean isCertain = conflict.isPresent()
+                || backup.filter(LatestBackup::isCertainlyMissing).isPresent();
+        backup.ifPresent(found -> {
+            evidence.add(found.describe());
+            boolean isFirst = conflict.map(other -> found.toSource().isNewerThan(other.directory()))
+                    .orElse(true);
+            var restore = buildRestoreStep("To keep the data of the backup, restore it.", found, SHORT_DOWNTIME);
+            var premise = new PremiseBuilder(cluster).buildLackingWrites(found.toSource());
+            steps.add(isFirst ? 0 : steps.size(), restore.withDataLoss(List.of(premise)));
+            steps.add(isCertain ? steps.size() : 0, NextStep.createManualStep(RELEASE_BACKUP));
+        });
+        var summary = "the cluster may lack writes that "
+                + conflict.map(found -> found.directory().host()).orElse("a backup") + " has";
+        return Optional.of(new Cause(
+                        CauseKind.CLUSTER_LACKS_WRITES,
+                        isCertain ? Severity.ERROR : Severity.WARNING,
                         List.of(),
-                        "etcd is running, but has less data than the latest backup",
-                        List.of("The cluster is at revision " + revision + ", and the backup is at revision "
-                                + backup.revision() + "."),
-                        buildStepsForOutdatedCluster(backup)));
+                        summary,
+                        evidence,
+                        prependCheckOfAbsentMembers(steps)))
+                .filter(_ -> !steps.isEmpty());
     }
 
-    private List<NextStep> buildStepsForOutdatedCluster(LatestBackup backup) {
-        var steps = new ArrayList<NextStep>();
-        cluster.etcdHosts().stream()
-                .filter(host -> host.memberStatus().isEmpty()
-                        && ClusterView.findRecoverableData(host).isPresent())
-                .max(BY_LOG)
-                .ifPresent(host -> steps.add(new NextStep(
-                        "The member on " + host.host() + " is down, and may have newer data than the backup. If the"
-                                + " running members have lost their data, restore the cluster from that member.",
-                        List.of(commands.formatApply("restore-lost-quorum", formatDataDirectoryInput(host))),
-                        SHORT_DOWNTIME + "; writes that never reached " + host.host() + " are lost")));
-        steps.add(buildRestoreStep(
-                "Unless you have restored an older backup on purpose, restore the latest backup. The plan shows what"
-                        + " changes.",
-                backup,
-                SHORT_DOWNTIME));
-        return prependCheckOfAbsentMembers(
-                justify(steps, List.of(new PremiseBuilder(cluster).buildBehindBackup(backup))));
+    private List<NextStep> buildConflictSteps(DataConflict conflict) {
+        var copy = conflict.directory();
+        var premises = List.of(new PremiseBuilder(cluster).buildLackingWrites(copy));
+        var restore = new NextStep(
+                "To keep the data of " + copy.host() + ", restore that data on every host.",
+                List.of(commands.formatApply(
+                        "restore-lost-quorum", copy.listInputs().toArray(String[]::new))),
+                SHORT_DOWNTIME + "; writes that never reached " + copy.host() + " are lost, but the old files are kept",
+                premises);
+        var rejoin = new NextStep(
+                "To keep the data of the running members, rejoin " + copy.host() + ".",
+                List.of(commands.formatApply("rejoin", "member=" + copy.host(), "allow=" + DataConflict.CODE)),
+                "writes that only " + copy.host() + " has are lost, but the salvage runbook can read its old files",
+                premises);
+        if (!cluster.hasQuorum() || !copy.ownData()) {
+            return List.of(restore);
+        }
+        return conflict.favorsOthers() ? List.of(rejoin, restore) : List.of(restore, rejoin);
     }
 
     /**
@@ -464,7 +467,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var evidence = new ArrayList<>(List.of("The separate cluster is at revision "
                 + leader.memberStatus().orElseThrow().revision() + ", and the other hosts are at "
                 + newestOther
-                        .flatMap(QuorumChecks::toSource)
+                        .flatMap(RecoverySource::ofMember)
                         .map(RecoverySource::describeRevision)
                         .orElse("an unknown revision")
                 + "."));
@@ -475,14 +478,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                                 + (removedPeers
                                         ? ""
                                         : " To keep the data of the other hosts, continue with the next" + " cause.")),
-                new NextStep(
-                        "To keep the data of " + leader.host() + ", restore that data on every host.",
-                        List.of(
-                                member.formatBackupCommand(),
-                                commands.formatApply("restore", "snapshot=" + member.formatBackupName())),
-                        SHORT_DOWNTIME
-                                + "; writes that only the other hosts have accepted are lost, but their old"
-                                + " files are kept")));
+                member.buildKeepDataStep()));
         if (removedPeers) {
             var other = newestOther.orElseThrow();
             evidence.add("The other members stop because " + leader.host()

@@ -3,7 +3,9 @@ package dev.runbook.doctor.evidence;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cluster.facts.ClusterFactCollector;
+import dev.runbook.cluster.facts.RunningClusterReader;
 import dev.runbook.controlplane.client.EtcdMemberClient;
+import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -55,14 +57,20 @@ public record EvidenceCollector(
      *
      * @param known the problems that the caller has just found. A host whose connection failed is not tried again.
      * @param onHostFinished runs on a host's thread once the host has reported its facts or has failed
+     * @param onFacts receives the standard facts, before the slower checks begin
      */
-    public Evidence collect(List<Problem> known, Consumer<String> onHostFinished) {
-        return collect(known, onHostFinished, Optional.empty());
+    public Evidence collect(List<Problem> known, Consumer<String> onHostFinished, Consumer<ClusterFacts> onFacts) {
+        return collect(known, onHostFinished, onFacts, Optional.empty());
     }
 
-    private Evidence collect(List<Problem> known, Consumer<String> onHostFinished, Optional<ServiceEvidence> observed) {
+    private Evidence collect(
+            List<Problem> known,
+            Consumer<String> onHostFinished,
+            Consumer<ClusterFacts> onFacts,
+            Optional<ServiceEvidence> observed) {
         var failures = new ConcurrentHashMap<>(findConnectionFailures(known));
         var facts = collectFacts(failures, onHostFinished);
+        onFacts.accept(facts);
         var peerUrls = listPeerUrls(facts);
         var services = observed.orElseGet(new ServiceCollector(
                 nodes, facts, (name, e) -> failures.put(name, describeLostHost(name, e)))::collect);
@@ -87,13 +95,11 @@ public record EvidenceCollector(
                 failures.put(name, describeLostHost(name, e));
                 return host;
             }
-            return host.findMemberStatusIfLeaderKnown().isEmpty()
-                            && host.surviving().isEmpty()
-                    ? ClusterFactCollector.addMemberDataOnDisk(nodes, host)
-                    : host;
+            return host;
         }));
         reached.keySet().removeAll(failures.keySet());
-        var complete = CertificateFileCollector.addCertificatesToFacts(new ClusterFacts(reached, groups), nodes);
+        var complete = CertificateFileCollector.addCertificatesToFacts(
+                new RunningClusterReader(nodes, new ClusterFacts(reached, groups)).addDataOutsideCluster(), nodes);
         return new Evidence(
                 clock.instant(),
                 addresses,
@@ -104,7 +110,8 @@ public record EvidenceCollector(
                 estimateLiveDataSize(complete),
                 List.of(),
                 Optional.empty(),
-                services);
+                services,
+                MemberComparison.NONE);
     }
 
     /**
@@ -153,8 +160,8 @@ public record EvidenceCollector(
         // A failure is observed again, so that it agrees with the facts that must explain it.
         var passed = stable.filter(found -> lost.isEmpty()
                 && found.stream(ServiceObservation.Symptom.class).findAny().isEmpty());
-        var settled = collect(List.copyOf(lost.values()), _ -> {}, passed);
-        return settled.withServices(settled.services().prepend(exits)).withBackup(evidence.backup());
+        var settled = collect(List.copyOf(lost.values()), _ -> {}, _ -> {}, passed);
+        return settled.withServices(settled.services().prepend(exits));
     }
 
     private static Problem describeLostHost(String name, NodeUnreachableException failure) {

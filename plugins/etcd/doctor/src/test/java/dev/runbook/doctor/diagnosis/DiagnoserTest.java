@@ -14,6 +14,7 @@ import dev.runbook.controlplane.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.doctor.diagnosis.Diagnosis.ClusterStatus;
 import dev.runbook.doctor.evidence.ComponentLog;
 import dev.runbook.doctor.evidence.HostEvidence;
+import dev.runbook.doctor.evidence.ServiceObservation.MemberFileFault;
 import dev.runbook.runtime.facts.FactCollector;
 import java.time.Duration;
 import java.util.List;
@@ -310,12 +311,84 @@ class DiagnoserTest {
 
     @Test
     void suggestsRecoveringOfflineMembersFirstWhenClusterHasLessDataThanBackup() {
-        assertCauses(stacked(5).stopMember("cp4").powerOff("cp5").addBackup(90_000), ClusterStatus.DEGRADED, """
-            etcd is running, but has less data than the latest backup
+        var cluster = stacked(5)
+                .stopMember("cp4")
+                .setHistory("cp4", 2, "abc", Optional.of(""))
+                .powerOff("cp5");
+
+        assertCauses(cluster.setStatus("revision", 1L).addBackup(3), ClusterStatus.DEGRADED, """
+            the cluster may lack writes that cp4 has
               ssh cp5 uptime
-              runbook apply restore-lost-quorum -i prod.yml -e data=cp4:/var/lib/etcd --unreachable cp5
+              runbook apply restore-lost-quorum -i prod.yml -e data=cp4:/var/lib/etcd -e survivor=cp4 --unreachable cp5
+              runbook apply rejoin -i prod.yml -e member=cp4 -e allow=cluster-lacks-writes --unreachable cp5
               runbook apply restore -i prod.yml -e snapshot=s3://bucket/prod/latest --unreachable cp5 --identity key.txt
             """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "abcd, systemctl start",
+        "'', restore-lost-quorum",
+        "ab, restore-lost-quorum",
+        "wxyz, restore-lost-quorum",
+        "abxy, apply rejoin",
+        "...., apply rejoin"
+    })
+    void startsStoppedMemberOnlyIfClusterContinuesItsData(String clusterHistory, String advice) {
+        var cluster = external().stopMember("etcd3").setHistory("etcd3", 2, "abc", Optional.of(clusterHistory));
+
+        assertThat(cluster.diagnose().causes())
+                .singleElement()
+                .satisfies(
+                        cause -> assertThat(cause.steps().getFirst().commands().getFirst())
+                                .contains(advice));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, ab, abc, systemctl start",
+        "3, '', '', survivor=etcd3",
+        "1, '', '', survivor=etcd3",
+        "1, x, abc, restore-lost-quorum"
+    })
+    void startsStoppedClusterOnlyIfMembersHaveOneHistory(long term, String first, String second, String advice) {
+        var cluster = external()
+                .stopMember("etcd1")
+                .stopMember("etcd2")
+                .stopMember("etcd3")
+                .setHistory("etcd1", term, first, Optional.empty())
+                .setHistory("etcd2", second.isEmpty() ? term : 2, second, Optional.empty())
+                .setHistory("etcd3", 2, "abc", Optional.empty());
+
+        assertThat(findFirstStep(cluster).commands().getFirst()).contains(advice);
+    }
+
+    @Test
+    void rejoinsEmptyMemberThatCannotFollowLeader() {
+        var cluster = external()
+                .crashMember("etcd3", "panic: tocommit(9) is out of range [lastIndex(3)]")
+                .setHistory("etcd3", 1, "", Optional.of("abc"));
+
+        assertThat(findFirstStep(cluster).commands().getLast()).endsWith("apply rejoin -i prod.yml -e member=etcd3");
+    }
+
+    @Test
+    void keepsDataOfMemberThatFollowsEmptyMajority() {
+        var cluster = stacked().setHash("cp1", 7, 1).setHash("cp2", 7, 1).setHash("cp3", 7, 500);
+
+        assertThat(findFirstStep(cluster).commands().getLast())
+                .endsWith("apply restore -i prod.yml -e snapshot=cp3-r500.db");
+    }
+
+    @Test
+    void reportsMemberWithOtherDataWithoutAlarm() {
+        assertCauses(stacked().setHash("cp1", 7).setHash("cp2", 8).setHash("cp3", 7), ClusterStatus.DEGRADED, """
+            cp2: the member's data differs from the data of the other members
+              runbook apply remove-member -i prod.yml -e member=cp2
+              runbook apply rejoin -i prod.yml -e member=cp2 -e allow=cluster-lacks-writes
+            """);
+        assertCauses(
+                stacked().failHash("cp2"), ClusterStatus.AT_RISK, "warning: the members' data could not be compared");
     }
 
     @Test
@@ -329,7 +402,7 @@ class DiagnoserTest {
                                 .setStatus("alarms", List.of("CORRUPT a2")))
                         .commands()
                         .getFirst())
-                .contains("endpoint hashkv");
+                .endsWith("remove-member -i prod.yml -e member=cp2");
     }
 
     @Test
@@ -420,7 +493,7 @@ class DiagnoserTest {
     void reportsClusterWhoseDataIsOlderThanLatestBackup() {
         assertCauses(stacked().addBackup(500), ClusterStatus.HEALTHY, "");
         assertCauses(stacked().addBackup(90_000), ClusterStatus.DEGRADED, """
-            etcd is running, but has less data than the latest backup
+            the cluster may lack writes that a backup has
               runbook apply restore -i prod.yml -e snapshot=s3://bucket/prod/latest --identity key.txt
             """);
     }
@@ -608,7 +681,7 @@ class DiagnoserTest {
         assertCauses(cluster, ClusterStatus.DEGRADED, """
             cp2: etcd exits because /etc/kubernetes/manifests/etcd.yaml has an unknown flag
               ssh cp2 'cp -p /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd.yaml.new \
-            && sed -i s/--data-dri=/--data-dir=/ /etc/kubernetes/etcd.yaml.new \
+            && sed -E -i s/--data-dri=/--data-dir=/ /etc/kubernetes/etcd.yaml.new \
             && mv /etc/kubernetes/etcd.yaml.new /etc/kubernetes/manifests/etcd.yaml && systemctl restart kubelet.service'
             """);
     }
@@ -654,6 +727,30 @@ class DiagnoserTest {
     }
 
     @Test
+    void rejoinsRunningMemberThatCouldNotRestartOnlyIfOthersCould() {
+        var cluster = stacked().observe(new MemberFileFault("cp2", "db is missing.", false));
+        assertCauses(cluster, ClusterStatus.DEGRADED, """
+            cp2: etcd is running, but could not restart with its data files
+              runbook apply remove-member -i prod.yml -e member=cp2
+              runbook apply rejoin -i prod.yml -e member=cp2
+            """);
+        assertThat(findFirstStep(cluster.observe(new MemberFileFault("cp3", "db is missing.", false)))
+                        .commands())
+                .hasSize(2)
+                .allMatch(command -> command.contains("/proc/$pid/fd"));
+    }
+
+    @Test
+    void reportsFailureOfOtherHostNextToExpiredCertificate() {
+        var cluster = stacked()
+                .addCertificate("cp1", "/pki/peer.crt", Duration.ofDays(-1))
+                .stopMember("cp2");
+        assertThat(cluster.diagnose().causes())
+                .extracting(Cause::hosts)
+                .containsExactly(List.of("cp1"), List.of("cp2"));
+    }
+
+    @Test
     void reportsApiServerWithWrongEndpoint() {
         var cluster = stacked()
                 .editFacts(
@@ -662,7 +759,10 @@ class DiagnoserTest {
                                 "- kube-apiserver\n",
                                 "- kube-apiserver\n    - --etcd-servers=https://127.0.0.1:2479\n"))
                 .setEvidence("cp1", "apiServerFailure", Optional.of("Connection refused"));
-        assertThat(cluster.diagnose().causes()).extracting(Cause::kind).containsExactly(CauseKind.API_SERVER_ENDPOINT);
+        assertThat(cluster.diagnose().causes())
+                .extracting(Cause::formatTitle)
+                .containsExactly(
+                        "cp1: kube-apiserver is running but not ready, and the error is: no examined member listens at https://127.0.0.1:2479");
     }
 
     @Test

@@ -67,8 +67,8 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
             boolean etcd,
 
             @Doc("The members that must be healthy. With `all`, every member must be healthy. With `quorum`, which"
-                    + " is intended for backups, one member that has a leader is enough, and each unreachable"
-                    + " member causes a warning.")
+                    + " is intended for backups, one member that has a leader is enough, each unreachable"
+                    + " member causes a warning, and the KV hashes are compared at any size.")
             @Default("all")
             MemberHealthRequirement members,
 
@@ -295,9 +295,13 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
             if (findHealthyHosts().isEmpty()) {
                 var reasons = MemberDiagnostics.describeUnreachableReasons(context);
                 var problems = new ArrayList<Problem>();
+                boolean isAnyReachable =
+                        context.cluster().memberStatuses().findAny().isPresent();
                 problems.add(Problem.onCommandLine(
-                        "no-quorum",
-                        "the cluster appears to have lost quorum because no reachable member has a leader"
+                        isAnyReachable ? "no-quorum" : "no-member-reachable",
+                        (isAnyReachable
+                                        ? "the cluster appears to have lost quorum because no reachable member has a leader"
+                                        : "no member is reachable")
                                 + (reasons.isEmpty() ? "" : ": " + reasons),
                         context.streamTargetHostFacts().allMatch(MemberDiagnostics::isRunningButUnreachable)
                                 ? MemberDiagnostics.suggestFix(context)
@@ -369,7 +373,8 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                     .filter(status -> !status.alarms().isEmpty())
                     .ifPresent(status -> warnings.add(
                             createAlarmWarning(status.alarms().stream().sorted().toList())));
-            addWaitAction(new ControlPlaneProbe.BestEffortConsistencyProbe(collectMemberConnectionConfigs(compared)));
+            addWaitAction(new ControlPlaneProbe.BestEffortConsistencyProbe(
+                    collectMemberConnectionConfigs(compared), Optional.of(true)));
         }
 
         private static Problem createAlarmWarning(List<String> alarms) {

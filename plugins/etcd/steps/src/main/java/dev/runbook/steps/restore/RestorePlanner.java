@@ -108,7 +108,8 @@ final class RestorePlanner {
                 .ifPresent(warnings::add);
         if (context.isFirstHost()) {
             SnapshotFileChecks.checkV2Api(context.cluster()).ifPresent(warnings::add);
-            RecoverySource.checkSnapshotIsNewest(context.cluster(), snapshot).ifPresent(warnings::add);
+            RecoverySource.checkSnapshotIsNewest(context.cluster(), snapshot, context.snapshots())
+                    .ifPresent(warnings::add);
         }
         var spec = buildMemberSpec(member.get(), cluster, bump);
         if (remoteOnly && context.isFirstHost()) {

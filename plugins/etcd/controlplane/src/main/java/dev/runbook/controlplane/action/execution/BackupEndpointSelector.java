@@ -2,14 +2,19 @@ package dev.runbook.controlplane.action.execution;
 
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.EtcdMemberClient.MemberStatusReport;
+import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.client.MemberDialer;
 import dev.runbook.controlplane.client.MemberDialer.MemberEndpoint;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.transport.NodeSet;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -21,12 +26,12 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
      * @param name the member's name in the cluster
      * @param revision the highest revision of all members that responded
      * @param size the approximate snapshot size in bytes
-     * @param skipReasons the reasons why other endpoints cannot be used
+     * @param warnings the reasons why other endpoints cannot be used or were not compared
      */
     public record SelectedMember(
-            EtcdConnectionConfig access, String name, long revision, long size, List<String> skipReasons) {
+            EtcdConnectionConfig access, String name, long revision, long size, List<String> warnings) {
         public SelectedMember {
-            skipReasons = List.copyOf(skipReasons);
+            warnings = List.copyOf(warnings);
         }
     }
 
@@ -34,6 +39,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
     private record EndpointQueryResult(
             EtcdConnectionConfig endpoint,
             Optional<MemberStatusReport> status,
+            List<EtcdMemberClient.MemberListEntry> members,
             Optional<String> skipReason,
             Optional<MemberUnreachableReason> unreachableReason) {
         boolean isLeader() {
@@ -42,7 +48,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
     }
 
     /**
-     * Queries all endpoints in parallel and selects a member to back up. Prefers a follower, because taking a snapshot
+     * Compares the members, and selects one whose data the majority has. Prefers a follower, because taking a snapshot
      * puts load on the member.
      *
      * @throws NoSuitableMemberException if no member can be backed up, or if the endpoints belong to different clusters
@@ -55,8 +61,12 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                 .flatMap(each -> each.skipReason().stream())
                 .distinct()
                 .toList();
+        var warnings = new ArrayList<>(skipReasons);
+        var majority = compareMembers(results, warnings);
         var chosen = results.stream()
                 .filter(each -> each.skipReason().isEmpty())
+                .filter(each ->
+                        majority.isEmpty() || majority.contains(each.endpoint().url()))
                 .min(Comparator.comparing(EndpointQueryResult::isLeader))
                 .orElseThrow(() -> new NoSuitableMemberException(
                         "no member can be backed up: " + String.join("; ", skipReasons), suggestRemedy(results)));
@@ -70,7 +80,62 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                 lookUpMemberName(chosen),
                 revision,
                 chosen.status().map(MemberStatusReport::databaseSize).orElse(0L),
-                skipReasons);
+                warnings);
+    }
+
+    /**
+     * Compares the members, including those that only the member list names, because a pod often knows only the member on
+     * its own host. Returns the URLs of the majority if the members differ, and otherwise an empty list.
+     */
+    private List<String> compareMembers(List<EndpointQueryResult> given, List<String> warnings)
+            throws NoSuitableMemberException {
+        var usable = new LinkedHashMap<String, EtcdConnectionConfig>();
+        given.stream()
+                .filter(each -> each.skipReason().isEmpty())
+                .forEach(each -> usable.put(each.endpoint().url(), each.endpoint()));
+        var selectable = List.copyOf(usable.keySet());
+        for (var other : NodeSet.runInParallel(listOtherEndpoints(given), this::queryEndpoint)
+                .values()) {
+            other.skipReason()
+                    .ifPresentOrElse(
+                            reason -> warnings.add("warning: a member was not compared: " + reason),
+                            () -> usable.put(other.endpoint().url(), other.endpoint()));
+        }
+        var compared = MemberComparison.compare(
+                List.copyOf(usable.keySet()),
+                url -> dialer.dial(createDirectEndpoint(Objects.requireNonNull(usable.get(url)))));
+        compared.failures().forEach(reason -> warnings.add("warning: a member was not compared: " + reason));
+        if (!compared.hasDiverged()) {
+            return List.of();
+        }
+        var majority = compared.findMajority(compared.members().size());
+        var difference = "the members have different data: " + String.join("; ", compared.describe());
+        if (Collections.disjoint(majority, selectable)) {
+            throw new NoSuitableMemberException(
+                    difference + "; no specified member belongs to a majority",
+                    "run `runbook doctor` to find the member with the wrong data");
+        }
+        warnings.add("warning: " + difference + ". The backup comes from the majority. Run `runbook doctor`");
+        return majority;
+    }
+
+    private List<EtcdConnectionConfig> listOtherEndpoints(List<EndpointQueryResult> given) {
+        return given.stream()
+                .filter(each -> each.skipReason().isEmpty())
+                .limit(1)
+                .flatMap(first -> first.members().stream()
+                        .filter(member -> given.stream()
+                                .noneMatch(each -> member.clientUrls()
+                                                .contains(each.endpoint().url())
+                                        || each.status()
+                                                .filter(status ->
+                                                        status.memberId().equals(member.id()))
+                                                .isPresent()))
+                        .flatMap(member -> member.clientUrls().stream().limit(1))
+                        .flatMap(url -> EtcdConnectionConfig.fromUrl(
+                                url, first.endpoint().tls())
+                                .stream()))
+                .toList();
     }
 
     /** Returns the connection details for reaching an etcd member directly, without an SSH tunnel. */
@@ -88,26 +153,29 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                             ? Optional.of(
                                     "the member at " + endpoint.url() + " has no leader, so its data may be stale")
                             : Optional.<String>empty();
-            return new EndpointQueryResult(endpoint, Optional.of(status), skipReason, Optional.empty());
+            return new EndpointQueryResult(
+                    endpoint,
+                    Optional.of(status),
+                    skipReason.isEmpty() ? reader.listMembers() : List.of(),
+                    skipReason,
+                    Optional.empty());
         } catch (MemberUnreachableException e) {
             return new EndpointQueryResult(
-                    endpoint, Optional.empty(), Optional.of(String.valueOf(e.getMessage())), Optional.of(e.reason()));
+                    endpoint,
+                    Optional.empty(),
+                    List.of(),
+                    Optional.of(String.valueOf(e.getMessage())),
+                    Optional.of(e.reason()));
         }
     }
 
-    private String lookUpMemberName(EndpointQueryResult chosen) throws NoSuitableMemberException {
-        try (var reader = dialer.dial(createDirectEndpoint(chosen.endpoint()))) {
-            var id = chosen.status().map(MemberStatusReport::memberId).orElse("");
-            return reader.listMembers().stream()
-                    .filter(member -> member.id().equals(id))
-                    .map(EtcdMemberClient.MemberListEntry::name)
-                    .findFirst()
-                    .orElse(chosen.endpoint().host());
-        } catch (MemberUnreachableException e) {
-            throw new NoSuitableMemberException(
-                    String.valueOf(e.getMessage()),
-                    "check that a majority of the members are running, then retry the command");
-        }
+    private static String lookUpMemberName(EndpointQueryResult chosen) {
+        var id = chosen.status().map(MemberStatusReport::memberId).orElse("");
+        return chosen.members().stream()
+                .filter(member -> member.id().equals(id))
+                .map(EtcdMemberClient.MemberListEntry::name)
+                .findFirst()
+                .orElse(chosen.endpoint().host());
     }
 
     private static void requireSingleCluster(List<EndpointQueryResult> results) throws NoSuitableMemberException {
