@@ -8,14 +8,13 @@ import dev.runbook.cli.authoring.ListStepTypesCommand;
 import dev.runbook.cli.authoring.SchemaCommand;
 import dev.runbook.cli.authoring.ValidateCommand;
 import dev.runbook.cli.backups.BackupsCommand;
-import dev.runbook.cli.browse.BrowseBackupsCommand;
-import dev.runbook.cli.browse.UndeleteCommand;
 import dev.runbook.cli.catalog.ListRunbooksCommand;
 import dev.runbook.cli.catalog.ShowRunbookCommand;
 import dev.runbook.cli.demo.DemoCommand;
 import dev.runbook.cli.discovery.InventoryCommand;
 import dev.runbook.cli.doctor.DoctorCommand;
 import dev.runbook.cli.history.HistoryCommand;
+import dev.runbook.cli.history.UndeleteCommand;
 import dev.runbook.cli.inventory.FactsCommand;
 import dev.runbook.cli.manual.CompletionCommand;
 import dev.runbook.cli.manual.ManPageCommand;
@@ -90,7 +89,6 @@ public final class Main implements Runnable {
             SchemaCommand.class,
             SnapshotCommand.class,
             BackupsCommand.class,
-            BrowseBackupsCommand.class,
             HistoryCommand.class,
             UndeleteCommand.class,
             ScheduleCommand.class,

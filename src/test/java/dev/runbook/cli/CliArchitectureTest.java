@@ -39,7 +39,6 @@ class CliArchitectureTest {
             Map.entry("snapshot", Set.of("options", "terminal", "inventory")),
             Map.entry("discovery", Set.of("options", "terminal", "inventory", "snapshot")),
             Map.entry("backups", Set.of("options", "terminal", "inventory", "snapshot", "apply")),
-            Map.entry("browse", Set.of("options", "terminal", "inventory", "snapshot", "apply")),
             Map.entry("doctor", Set.of("options", "terminal", "inventory", "snapshot")),
             Map.entry("history", Set.of("options", "terminal", "inventory", "snapshot")),
             Map.entry("apply", Set.of("options", "terminal", "inventory", "snapshot", "doctor")),

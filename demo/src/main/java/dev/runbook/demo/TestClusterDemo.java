@@ -1,5 +1,6 @@
 package dev.runbook.demo;
 
+import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.demo.ContainerDemo;
 import dev.runbook.cli.demo.DemoCommand;
@@ -9,7 +10,6 @@ import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
-import dev.runbook.cli.snapshot.BackupDownloadCache;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.TemporaryDirectory;
@@ -116,7 +116,10 @@ public final class TestClusterDemo implements ContainerDemo {
                                     "snapshot=" + snapshot)
                             .with(new RunbookLoadRequest.InputArgument("until=" + until, "-e"))
                             .with(new BackupDownloadCache(
-                                    terminal, new BackupStoreConnector(new BackupKeyOptions(), connections), scratch)),
+                                    terminal::printNote,
+                                    new BackupStoreConnector(new BackupKeyOptions(), connections),
+                                    scratch,
+                                    true)),
                     connections,
                     new ApplyWorkflow.ApplySettings(true, true, true));
             if (restore != ExitCode.DONE) {

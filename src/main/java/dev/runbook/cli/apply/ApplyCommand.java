@@ -1,5 +1,6 @@
 package dev.runbook.cli.apply;
 
+import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.doctor.RefusedRunDiagnosis;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -9,7 +10,6 @@ import dev.runbook.cli.options.PlanVerbosityOptions;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.SkipUnreachableOptions;
 import dev.runbook.cli.options.SnapshotDownloadOptions;
-import dev.runbook.cli.snapshot.BackupDownloadCache;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.StateDirectory;
@@ -67,7 +67,7 @@ public final class ApplyCommand implements Callable<Integer> {
         var decrypted = new DecryptedFileCleaner(store, clock);
         try (var directory = decrypted.getDirectoryForRun(identity.id())) {
             var backups = new BackupDownloadCache(
-                    reporting.terminal(),
+                    reporting.terminal()::printNote,
                     new BackupStoreConnector(keys, connections),
                     directory,
                     downloads.isDownloadEnabled());

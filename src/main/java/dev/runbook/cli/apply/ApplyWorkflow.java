@@ -10,6 +10,7 @@ import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.step.FollowUpTasks;
 import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.recovery.FailedLogReplay;
 import dev.runbook.reports.RunProgressFormatter;
 import dev.runbook.reports.RunTimingReport;
 import dev.runbook.reports.html.PlanReportPage;
@@ -28,7 +29,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** Implements the {@code apply} workflow: prepares a plan, shows it, asks for confirmation, and executes it. */
@@ -144,36 +147,20 @@ public final class ApplyWorkflow {
             ConnectionOptions connections,
             ApplySettings settings)
             throws UsageException, IOException {
-        var code = confirmAndExecute(engine, planned, settings);
-        var failure = findFailedLogReplay(planned, code);
-        if (failure.isEmpty()) {
-            return code;
-        }
-        for (var survivor : failure.get().survivors()) {
+        var code = new AtomicReference<>(confirmAndExecute(engine, planned, settings));
+        var failure = FailedLogReplay.find(planned, store);
+        FailedLogReplay.Attempt attempt = (survivor, input) -> {
             terminal.println("");
             terminal.println("The write-ahead log could not be replayed. Trying the data on " + survivor + ".");
-            var next = engine.plan(
-                    request.with(new RunbookLoadRequest.InputArgument(
-                            FailedLogReplay.SURVIVOR_INPUT + "=" + survivor, "-e")),
-                    RunIdentityGenerator.createRunIdentity(store, clock),
-                    settings.strict(),
-                    planning);
-            code = confirmAndExecute(engine, next, settings);
-            if (code == ExitCode.DONE) {
-                return code;
-            }
-            if (findFailedLogReplay(next, code).isEmpty()) {
-                break;
-            }
+            var run = RunIdentityGenerator.createRunIdentity(store, clock);
+            var next = engine.plan(request.with(input), run, settings.strict(), planning);
+            code.set(confirmAndExecute(engine, next, settings));
+            return next;
+        };
+        if (failure.isPresent() && !failure.get().retry(store, attempt)) {
+            failure.get().formatAdvice(connections.toArguments()).forEach(terminal::printNote);
         }
-        failure.get().printAdvice(terminal, connections);
-        return code;
-    }
-
-    private Optional<FailedLogReplay> findFailedLogReplay(PlanResult planned, ExitCode code) throws UsageException {
-        return code == ExitCode.ROLLED_BACK && planned instanceof PlanResult.PreparedPlan ready
-                ? store.readEvents(ready.plan().run().id()).flatMap(events -> FailedLogReplay.find(ready, events))
-                : Optional.empty();
+        return Objects.requireNonNull(code.get());
     }
 
     /**
@@ -208,7 +195,9 @@ public final class ApplyWorkflow {
                                 request.withValues(RunbookTargetOptions.toInputArguments(secretValues))),
                 planning);
         var code = confirmAndExecute(engine, planned, settings);
-        findFailedLogReplay(planned, code).ifPresent(failure -> failure.printAdvice(terminal, connections));
+        FailedLogReplay.find(planned, store)
+                .ifPresent(failure ->
+                        failure.formatAdvice(connections.toArguments()).forEach(terminal::printNote));
         return code;
     }
 

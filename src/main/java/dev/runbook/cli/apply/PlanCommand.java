@@ -2,6 +2,7 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.doctor.RefusedRunDiagnosis;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
@@ -12,7 +13,6 @@ import dev.runbook.cli.options.PlanVerbosityOptions;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.SkipUnreachableOptions;
 import dev.runbook.cli.options.SnapshotDownloadOptions;
-import dev.runbook.cli.snapshot.BackupDownloadCache;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
@@ -104,7 +104,7 @@ public final class PlanCommand implements Callable<Integer> {
         var decrypted = new DecryptedFileCleaner(store, clock);
         try (var directory = decrypted.getDirectoryForRun(run.id())) {
             var backups = new BackupDownloadCache(
-                    terminal,
+                    terminal::printNote,
                     new BackupStoreConnector(keys, nodes.connectionOptions()),
                     directory,
                     downloads.isDownloadEnabled());

@@ -6,10 +6,8 @@ import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
-import dev.runbook.cli.snapshot.DownloadProgressReporter;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.formats.crypto.AllowedSigners;
-import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -32,7 +30,7 @@ final class BackupAccessOptions {
     }
 
     /** Opens a backup store, which the caller must close. */
-    BackupStore openStore(String url) throws IOException, UsageException {
+    BackupStore openStore(String url) throws IOException {
         return new BackupStoreConnector(keys, connections).openStore(url);
     }
 
@@ -40,7 +38,7 @@ final class BackupAccessOptions {
         return new BackupStoreConnector(keys, connections).readAllowedSigners();
     }
 
-    BackupFetcher createFetcher(BackupStore store, Terminal terminal) throws IOException, UsageException {
-        return new BackupStoreConnector(keys, connections).createFetcher(store, new DownloadProgressReporter(terminal));
+    BackupFetcher createFetcher(BackupStore store, Terminal terminal) throws IOException {
+        return new BackupStoreConnector(keys, connections).createFetcher(store, terminal::printNote);
     }
 }

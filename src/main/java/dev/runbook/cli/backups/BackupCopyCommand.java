@@ -5,8 +5,8 @@ import dev.runbook.backup.catalog.Backup;
 import dev.runbook.backup.catalog.BackupCatalog;
 import dev.runbook.backup.catalog.BackupCopier;
 import dev.runbook.backup.catalog.BackupException;
+import dev.runbook.backup.catalog.DownloadProgressReporter;
 import dev.runbook.backup.store.BackupStore;
-import dev.runbook.cli.snapshot.DownloadProgressReporter;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.reporting.json.BackupJsonOutput;
@@ -53,7 +53,8 @@ final class BackupCopyCommand implements Callable<Integer> {
                 return copyAllBackups(terminal, target).number();
             }
             try (var opened = BackupHandle.find(terminal, access, from)) {
-                var copier = new BackupCopier(opened.store(), target, new DownloadProgressReporter(terminal));
+                var copier =
+                        new BackupCopier(opened.store(), target, new DownloadProgressReporter(terminal::printNote));
                 copyBackup(terminal, opened.backup(), target, copier);
             }
             return ExitCode.DONE.number();
@@ -64,7 +65,7 @@ final class BackupCopyCommand implements Callable<Integer> {
     private ExitCode copyAllBackups(Terminal terminal, BackupStore target) throws IOException, UsageException {
         var result = ExitCode.DONE;
         try (var source = access.openStore(from)) {
-            var copier = new BackupCopier(source, target, new DownloadProgressReporter(terminal));
+            var copier = new BackupCopier(source, target, new DownloadProgressReporter(terminal::printNote));
             for (var cluster : BackupCatalog.read(source, access.readAllowedSigners(), Instant.now())
                     .clusters()) {
                 for (var backup : cluster.backups()) {

@@ -4,13 +4,13 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.BackupName;
+import dev.runbook.backup.catalog.DownloadProgressReporter;
 import dev.runbook.backup.writer.DefaultBackupWriter;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupEncryptionOptions;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
-import dev.runbook.cli.snapshot.DownloadProgressReporter;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.action.StreamSnapshot;
@@ -120,7 +120,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                 recipients,
                 encryption.signingKey());
         writer.checkTargetIsWritable(target);
-        var progress = new DownloadProgressReporter(terminal);
+        var progress = new DownloadProgressReporter(terminal::printNote);
         var source = new EtcdEndpointSnapshotSource(
                 members,
                 chosen,

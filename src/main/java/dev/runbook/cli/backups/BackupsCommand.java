@@ -20,8 +20,7 @@ import picocli.CommandLine.Spec;
             ListCommand.class,
             BackupFetchCommand.class,
             BackupVerifyCommand.class,
-            BackupPruneCommand.class,
-            ObjectHistoryCommand.class
+            BackupPruneCommand.class
         })
 public final class BackupsCommand implements Runnable {
     @Spec

@@ -1,13 +1,14 @@
 package dev.runbook.cli.history;
 
+import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.OutputOptions;
-import dev.runbook.cli.snapshot.BackupDownloadCache;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cluster.facts.CachingSnapshotReader;
@@ -20,6 +21,8 @@ import dev.runbook.etcd.history.ChangeSummarizer;
 import dev.runbook.etcd.history.ReplayWindow;
 import dev.runbook.etcd.history.UnreachablePointException;
 import dev.runbook.etcd.objects.ObjectPathArgument;
+import dev.runbook.objects.search.BackupSearch;
+import dev.runbook.objects.search.SnapshotHistory;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,21 +42,22 @@ import picocli.CommandLine.Parameters;
         name = "history",
         description =
                 "Shows the recent changes in a cluster, newest first, and prints the commands that undo one of them."
-                        + " Reads the write-ahead logs of the etcd members. Makes no changes.")
+                        + " With -i, reads the write-ahead logs of the etcd members. With only --from, compares each backup"
+                        + " with the one before it. Makes no changes.")
 public final class HistoryCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "OBJECT",
             description =
                     "Show only the changes of a NAMESPACE, of KIND/NAMESPACE/NAME or KIND/NAME, or of the etcd keys"
-                            + " with a prefix.")
+                            + " with a prefix. With only --from, also matches a part of a name.")
     String object = "";
 
     @Option(
             names = "--from",
             paramLabel = "BACKUPS",
             description =
-                    "A store, a single backup in a store, or a snapshot file. Shows the changes that a restore can"
+                    "A store, a single backup in a store, or a snapshot file. With -i, shows the changes that a restore can"
                             + " reach from there, also in the logs that an earlier restore retained.")
     @Nullable
     String from;
@@ -94,6 +98,10 @@ public final class HistoryCommand implements Callable<Integer> {
             throw new UsageException("--last " + last + " is invalid; the value must be at least 1");
         }
         var terminal = Terminal.forCurrentProcess(output);
+        if (from != null && inventory.inventories().isEmpty()) {
+            searchBackups(terminal, from);
+            return ExitCode.DONE.number();
+        }
         var opened = ClusterSession.open(terminal, inventory.requireInventories(), connections);
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT.number();
@@ -113,11 +121,29 @@ public final class HistoryCommand implements Callable<Integer> {
                 printReachableChanges(
                         terminal,
                         logs,
-                        new BackupDownloadCache(terminal, new BackupStoreConnector(keys, connections), directory),
+                        new BackupDownloadCache(
+                                terminal::printNote, new BackupStoreConnector(keys, connections), directory, true),
                         from);
             }
         }
         return ExitCode.DONE.number();
+    }
+
+    private void searchBackups(Terminal terminal, String location)
+            throws UsageException, IOException, InvalidSnapshotException {
+        if (revision != null) {
+            throw new UsageException("--revision needs the logs of the etcd members; pass -i FILE, or omit --revision");
+        }
+        try (var backups = SnapshotHistory.open(
+                List.of(location),
+                new BackupStoreConnector(keys, connections),
+                StateDirectory.resolveIndexCache(),
+                Optional.empty(),
+                terminal::printNote)) {
+            var changes = new BackupSearch(backups, object, all)
+                    .findChanges(last, warning -> terminal.printNote("warning: " + warning));
+            new BackupChangePrinter(terminal, listOptions()).print(changes, last);
+        }
     }
 
     private void printReachableChanges(
@@ -171,8 +197,7 @@ public final class HistoryCommand implements Callable<Integer> {
             throw new UsageException("the change with revision " + revision + " is not in the history, which covers "
                     + history.describe());
         }
-        var reference = ObjectPathArgument.parse(object.contains("/") ? object : "namespaces/" + object)
-                .orElseThrow();
+        var reference = ObjectPathArgument.parseObjectOrNamespace(object);
         boolean isOverview = object.isEmpty() && revision == null;
         var detail = isOverview ? ChangeSummarizer.Detail.OVERVIEW : ChangeSummarizer.Detail.OBJECTS;
         var summary = new ChangeSummarizer(
@@ -185,10 +210,15 @@ public final class HistoryCommand implements Callable<Integer> {
                 summary.accept(change);
             }
         });
+        new HistoryPrinter(terminal, history, snapshot, listOptions()).print(summary, isOverview);
+    }
+
+    /** Returns the options with which a suggested command reaches the hosts and reads the backups. */
+    private List<String> listOptions() {
         var options = new ArrayList<String>();
         output.inventoryArguments().forEach(file -> options.addAll(List.of("-i", file)));
         options.addAll(connections.toArguments());
         options.addAll(keys.toArguments());
-        new HistoryPrinter(terminal, history, snapshot, options).print(summary, isOverview);
+        return options;
     }
 }

@@ -129,7 +129,7 @@ public record HistoryPrinter(
     }
 
     /** Shortens a key if that is unambiguous. Neither form can be mistaken for an option. */
-    private static String toArgument(String key) {
+    static String toArgument(String key) {
         var object = RegistryKey.of(key);
         return object.resource().matches("[a-z]+") && key.startsWith("/registry/")
                 ? object.toString()
@@ -167,7 +167,7 @@ public record HistoryPrinter(
                 : (isExact(group) ? "" : "about ") + group.first().revision();
     }
 
-    private static String escape(String text) {
+    static String escape(String text) {
         return ControlCharacterEscaper.escapeLine(text, OutputStyle.PLAIN);
     }
 }

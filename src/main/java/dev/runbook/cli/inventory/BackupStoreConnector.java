@@ -3,9 +3,9 @@ package dev.runbook.cli.inventory;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.backup.BackupTransport;
-import dev.runbook.backup.catalog.BackupFetcher;
+import dev.runbook.backup.catalog.BackupAccess;
+import dev.runbook.backup.catalog.BackupException;
 import dev.runbook.backup.store.BackupStore;
-import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.writer.DefaultBackupWriter;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
@@ -15,16 +15,21 @@ import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Opens backup stores with the keys from the options, the environment and the user's SSH settings. */
-public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions connections) {
-    /** Opens the store at the given URL. The caller must close the store. */
-    public BackupStore openStore(String url) throws BackupStoreException, UsageException {
-        return BackupTransport.createStoreFactory(new CliHostConnector(connections)
-                        .createConnector(Optional.empty())
-                        .ssh())
-                .open(url);
+public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions connections) implements BackupAccess {
+    @Override
+    public BackupStore openStore(String url) throws IOException {
+        try {
+            return BackupTransport.createStoreFactory(new CliHostConnector(connections)
+                            .createConnector(Optional.empty())
+                            .ssh())
+                    .open(url);
+        } catch (UsageException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     public DefaultBackupWriter createWriter() throws UsageException {
@@ -33,13 +38,7 @@ public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions conn
                 .controller());
     }
 
-    /** Returns a downloader that decrypts and verifies backups from the store with the configured keys. */
-    public BackupFetcher createFetcher(BackupStore store, BackupFetcher.DownloadProgressListener progress)
-            throws UsageException, IOException {
-        return new BackupFetcher(store, readAgeIdentities(), readAllowedSigners(), progress);
-    }
-
-    /** Returns a problem if only signed backups may be used, because a snapshot file carries no signature. */
+    @Override
     public Optional<Problem> checkUnsignedFile(Path snapshot) {
         return keys.allowedSigners()
                 .map(_ -> Problem.onCommandLine(
@@ -49,13 +48,14 @@ public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions conn
                                 + " the file"));
     }
 
-    /** Returns the public keys from the {@code --allowed-signers} file, or empty if signatures are not checked. */
+    @Override
     public Optional<AllowedSigners> readAllowedSigners() throws IOException {
         var file = keys.allowedSigners();
         return file.isEmpty() ? Optional.empty() : Optional.of(AllowedSigners.read(file.get()));
     }
 
-    public AgeDecryptionKeys readAgeIdentities() throws UsageException, IOException {
+    @Override
+    public AgeDecryptionKeys readAgeIdentities() throws IOException {
         var file = keys.ageIdentityFile().or(BackupStoreConnector::findDefaultIdentityFile);
         var identities = file.isEmpty() ? AgeDecryptionKeys.NONE : AgeDecryptionKeys.read(file.get());
         return keys.passphraseFile().isEmpty()
@@ -69,16 +69,20 @@ public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions conn
                 .map(Path::of);
     }
 
-    private static SensitiveString readPassphrase(Path file) throws UsageException {
+    private static SensitiveString readPassphrase(Path file) throws BackupException {
+        List<String> lines;
         try {
-            return new SensitiveString(Files.readAllLines(file).stream()
-                    .findFirst()
-                    .filter(line -> !line.isEmpty())
-                    .orElseThrow(
-                            () -> new UsageException("the first line of --passphrase-file " + file + " is empty")));
+            lines = Files.readAllLines(file);
         } catch (IOException e) {
-            throw new UsageException("cannot read --passphrase-file " + file + " ("
-                    + e.getClass().getSimpleName() + "); check the path and the file permissions");
+            throw new BackupException(
+                    "cannot read --passphrase-file " + file + " ("
+                            + e.getClass().getSimpleName() + ")",
+                    "check the path and the file permissions");
         }
+        if (lines.isEmpty() || lines.getFirst().isEmpty()) {
+            throw new BackupException(
+                    "the first line of --passphrase-file " + file + " is empty", "put the passphrase on that line");
+        }
+        return new SensitiveString(lines.getFirst());
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.prove;
 
+import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.apply.PlanningProgressPrinter;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
@@ -8,7 +9,6 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.FactsFileOptions;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
-import dev.runbook.cli.snapshot.BackupDownloadCache;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.TemporaryDirectory;
@@ -68,7 +68,9 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         var connections = new ConnectionOptions().simulate(true).facts(factsOptions.factsFile());
         var terminal = reporting.terminal();
         var access = new BackupStoreConnector(new BackupKeyOptions(), connections);
-        var request = options.targetOptions().buildRequest().with(new BackupDownloadCache(terminal, access, scratch));
+        var request = options.targetOptions()
+                .buildRequest()
+                .with(new BackupDownloadCache(terminal::printNote, access, scratch, true));
         if (request.inventories().isEmpty()) {
             var shipped = ShippedFileLocator.installationDirectory().resolve("inventory");
             request = withInventoriesAndValues(

@@ -1,5 +1,6 @@
 package dev.runbook.cli.snapshot;
 
+import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
@@ -23,13 +24,12 @@ public record SnapshotArgument(String text) {
         try (var scratch = new TemporaryDirectory(
                 TemporaryDirectory.generatePathIn(TemporaryDirectory.systemTempDirectory()),
                 TemporaryDirectory::delete)) {
-            var backups =
-                    new BackupDownloadCache(terminal, new BackupStoreConnector(keys, new ConnectionOptions()), scratch);
+            var backups = new BackupDownloadCache(
+                    terminal::printNote, new BackupStoreConnector(keys, new ConnectionOptions()), scratch, true);
             var local = backups.resolveLocalPath(text).orElseGet(() -> Path.of(text));
             var problem = backups.fetch(local);
             if (problem.isPresent()) {
-                throw new UsageException(
-                        problem.get().summary() + "; " + problem.get().next());
+                throw new UsageException(problem.get());
             }
             return SnapshotFile.open(backups.resolveUncompressedPath(local));
         }

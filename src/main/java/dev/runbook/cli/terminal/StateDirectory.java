@@ -2,6 +2,7 @@ package dev.runbook.cli.terminal;
 
 import dev.runbook.runner.RunStore;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Locates the directory in which the CLI stores the journals and files of its runs. */
 public final class StateDirectory {
@@ -9,14 +10,25 @@ public final class StateDirectory {
 
     /** Opens the run state directory, which is RUNBOOK_STATE if set, and otherwise under the XDG state directory. */
     public static RunStore openRunStore() {
-        var configured = System.getenv("RUNBOOK_STATE");
-        if (configured != null && !configured.isEmpty()) {
-            return RunStore.forDirectory(Path.of(configured));
-        }
-        var xdg = System.getenv("XDG_STATE_HOME");
-        var state = xdg == null || xdg.isEmpty()
-                ? Path.of(System.getProperty("user.home"), ".local", "state")
-                : Path.of(xdg);
-        return RunStore.forDirectory(state.resolve("runbook"));
+        return RunStore.forDirectory(resolve("RUNBOOK_STATE", "XDG_STATE_HOME", ".local/state"));
+    }
+
+    /** Returns the directory in which the indexes of backups are cached. */
+    public static Path resolveIndexCache() {
+        return resolve("RUNBOOK_CACHE", "XDG_CACHE_HOME", ".cache").resolve("index");
+    }
+
+    private static Path resolve(String variable, String xdgVariable, String directoryInHome) {
+        var home = Path.of(System.getProperty("user.home"));
+        return readPathFromEnvironment(variable)
+                .orElseGet(() -> readPathFromEnvironment(xdgVariable)
+                        .orElse(home.resolve(directoryInHome))
+                        .resolve("runbook"));
+    }
+
+    private static Optional<Path> readPathFromEnvironment(String name) {
+        return Optional.ofNullable(System.getenv(name))
+                .filter(text -> !text.isEmpty())
+                .map(Path::of);
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.terminal;
 
+import dev.runbook.backup.catalog.BackupDownloadCache;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The process holds a lock on a file in the directory. The operating system releases that lock when the process is
  * killed, which lets the next process {@linkplain #removeIfAbandoned remove the directory}.
  */
-public final class TemporaryDirectory implements AutoCloseable {
+public final class TemporaryDirectory implements AutoCloseable, BackupDownloadCache.ScratchDirectory {
     private static final String PREFIX = ".runbook-scratch-";
     private static final String LOCK = ".lock";
 
@@ -73,11 +74,13 @@ public final class TemporaryDirectory implements AutoCloseable {
         return parent.toAbsolutePath().resolve(PREFIX + UUID.randomUUID());
     }
 
+    @Override
     public Path path() {
         return path;
     }
 
     /** Creates and locks the temporary directory on the first call, and returns its path. */
+    @Override
     public synchronized Path ensureExists() throws IOException {
         if (closed) {
             throw new IOException(path + " was removed because the process is exiting");

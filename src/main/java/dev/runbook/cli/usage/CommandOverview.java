@@ -8,7 +8,7 @@ public final class CommandOverview {
     private static final String COMMANDS = """
         Find out what to do:
           doctor      Diagnose a cluster and print the command that fixes it
-          history     Show recent changes and the commands that undo them
+          history     Show recent changes, or search backups for objects
           list        List the shipped runbooks by situation
           show        Show what a runbook does, its inputs and examples
         Run a runbook:
@@ -25,7 +25,6 @@ public final class CommandOverview {
         Work with backups:
           backups     Create, list, verify, copy and prune the backups in a store
           snapshot    Inspect and compare snapshot files without etcd
-          browse      Search backups for Kubernetes objects in a web browser
           undelete    Restore deleted Kubernetes objects, even without a backup
         Write a runbook:
           validate    Check runbooks and inventories without connecting to a host

@@ -96,14 +96,32 @@ class BackupsCommandTest {
 
     @Test
     void showsObjectHistoryAcrossBackups() {
-        assertThat(run("history", "widgets/shop/w", "-s", prod)
-                        .expect(ExitCode.DONE)
-                        .stdout())
-                .contains("revision 12, changed:", "-  size: \"1\"", "+  size: \"2\"", "revision 11");
-        assertThat(run("history", "pod/shop/web", "-s", prod).stdout()).contains("deleted since the previous backup");
-        var secret = run("history", "secret/shop/s", "-s", prod);
+        assertThat(searchBackups("widgets/shop/w").stdout())
+                .containsSubsequence(
+                        newer + "  ",
+                        "shop/w changed",
+                        "-  size: \"1\"",
+                        "+  size: \"2\"",
+                        older + "  ",
+                        "shop/w present");
+        var partial = searchBackups("we");
+        assertThat(partial.stdout()).contains(newer + "  pods/shop/web deleted").doesNotContain("secrets/");
+        assertThat(partial.stderr()).contains("runbook undelete pods/shop/web --from " + prod + "/" + older);
+        var secret = searchBackups("secret/shop/s");
         assertThat(secret.stdout()).contains("only hidden values");
         assertThat(secret.stdout() + secret.stderr()).doesNotContain("hunter", "aHVudGVy");
+    }
+
+    private CliResult searchBackups(String object) {
+        return new CliRunner(directory.resolve("state"))
+                .run(
+                        "history",
+                        object,
+                        "--from",
+                        prod,
+                        "--identity",
+                        store.identity().toString())
+                .expect(ExitCode.DONE);
     }
 
     @Test

@@ -123,7 +123,7 @@ class SignedBackupSelectionTest {
         for (var command : List.of(
                 List.of("apply", "restore", "-y", "-i", inventory, "-e", "snapshot=" + file),
                 List.of("snapshot", "ls", file),
-                List.of("browse", file))) {
+                List.of("history", "--from", file))) {
             var arguments = new ArrayList<>(command);
             arguments.addAll(List.of("--allowed-signers", signer.publicKey().toString()));
 

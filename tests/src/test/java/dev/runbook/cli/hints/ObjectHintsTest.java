@@ -60,11 +60,10 @@ class ObjectHintsTest {
     }
 
     @Test
-    void startsSnapshotBrowserWhenObjectIsNotFound() {
-        shell.start(findCommand(shell.runFailing(UNDELETE + "-typo"), "runbook browse"))
-                .awaitLine(CliRunner.TIMEOUT, "http://")
-                .signal("TERM")
-                .awaitResult(CliRunner.TIMEOUT);
+    void searchesBackupsWhenObjectIsNotFound() {
+        var search = findCommand(shell.runFailing(UNDELETE + "-typo"), "runbook history");
+
+        assertThat(shell.run(search.replace("NAME", "we")).stdout()).contains("deployments/shop/web present");
     }
 
     @Test

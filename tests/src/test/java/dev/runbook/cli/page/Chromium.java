@@ -7,7 +7,6 @@ import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,17 +127,6 @@ final class Chromium implements AutoCloseable {
             }
             Thread.sleep(20);
         }
-    }
-
-    void type(String session, String text) throws InterruptedException {
-        call(session, "Input.insertText", Map.of("text", text));
-    }
-
-    byte[] screenshot(String session) throws InterruptedException {
-        return Base64.getDecoder()
-                .decode(call(session, "Page.captureScreenshot", Map.of())
-                        .path("data")
-                        .asString());
     }
 
     void press(String session, String key, int code) throws InterruptedException {

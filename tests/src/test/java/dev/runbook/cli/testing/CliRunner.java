@@ -151,7 +151,7 @@ public record CliRunner(Path state) {
         command.addAll(arguments);
         var builder = new ProcessBuilder(command);
         builder.environment().put("RUNBOOK_STATE", state.toString());
-        if (arguments.contains("browse") || arguments.contains("undelete")) {
+        if (arguments.contains("history") || arguments.contains("undelete")) {
             builder.environment().put("RUNBOOK_CACHE", state.resolve("cache").toString());
         }
         builder.environment().put("RUNBOOK_HOME", home().toString());

@@ -37,14 +37,12 @@ public final class HtmlTemplate {
     private static final String STYLE_HASH = computeSha256(STYLE);
 
     private final Template template;
-    private final boolean allowsForms;
 
-    record Document(String title, String styleHash, boolean allowsForms, Record page) {}
+    record Document(String title, String styleHash, Record page) {}
 
     record MapEntry(Object key, Object value) {}
 
-    private HtmlTemplate(Class<?> owner, String name, boolean allowsForms) {
-        this.allowsForms = allowsForms;
+    private HtmlTemplate(Class<?> owner, String name) {
         this.template = Mustache.compiler()
                 .strictSections(true)
                 .emptyStringIsFalse(true)
@@ -67,17 +65,12 @@ public final class HtmlTemplate {
 
     /** Loads a Mustache template from the package of a class. The partial {@code verdict} shows a {@link ReportSummary}. */
     public static HtmlTemplate load(Class<?> owner, String name) {
-        return new HtmlTemplate(owner, name, false);
-    }
-
-    /** Loads a Mustache template from the package of a class. The rendered page may submit forms to its own origin. */
-    public static HtmlTemplate loadWithFormsEnabled(Class<?> owner, String name) {
-        return new HtmlTemplate(owner, name, true);
+        return new HtmlTemplate(owner, name);
     }
 
     /** Renders a complete HTML document. The template can use {@code title} and the accessors of the view record. */
     public String render(String title, Record view) {
-        return template.execute(new Document(title, STYLE_HASH, allowsForms, view));
+        return template.execute(new Document(title, STYLE_HASH, view));
     }
 
     private static final class MustacheCollector extends DefaultCollector {

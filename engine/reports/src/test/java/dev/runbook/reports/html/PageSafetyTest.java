@@ -84,11 +84,9 @@ class PageSafetyTest {
                 .doesNotContain("<script", "\u001B");
     }
 
-    /** Checks the templates of the reports and of the browse command. */
     @Test
     void forbidsUnescapedValuesAndUnquotedAttributesInTemplates() throws IOException {
-        for (var directory : List.of(
-                "src/main/resources", "../../src/main/resources", "../../plugins/etcd/reporting/src/main/resources")) {
+        for (var directory : List.of("src/main/resources", "../../plugins/etcd/reporting/src/main/resources")) {
             try (var files = Files.walk(Path.of(directory))) {
                 assertThat(files.filter(file -> file.toString().endsWith(".mustache")))
                         .isNotEmpty()

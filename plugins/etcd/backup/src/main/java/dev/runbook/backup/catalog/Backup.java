@@ -1,12 +1,15 @@
 package dev.runbook.backup.catalog;
 
 import dev.runbook.backup.BackupCheckResult;
+import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.BackupName;
 import dev.runbook.backup.catalog.BackupPart.ManifestState;
 import dev.runbook.backup.retention.StoredBackup.IntegrityStatus;
 import dev.runbook.backup.store.StoredObject;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A backup as listed in a backup store.
@@ -98,5 +101,23 @@ public record Backup(
 
     String resolveObjectName(String fileName) {
         return directory.isEmpty() ? fileName : directory + "/" + fileName;
+    }
+
+    /** Returns what the manifest records about the snapshot, or empty if the snapshot has no readable manifest. */
+    public Optional<BackupManifest.Snapshot> findSnapshotContent() {
+        return snapshot()
+                .flatMap(BackupPart::parsedManifest)
+                .map(BackupManifest::content)
+                .filter(BackupManifest.Snapshot.class::isInstance)
+                .map(BackupManifest.Snapshot.class::cast);
+    }
+
+    /** Returns the location that selects this backup, given the URL or the path of the store in which it was found. */
+    public String formatLocationIn(String store) {
+        var urlAndOptions = store.split("(?=\\?)", 2);
+        var location = Stream.of(urlAndOptions[0].replaceAll("/+$", ""), directory(), name().baseName())
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("/"));
+        return urlAndOptions.length == 1 ? location : location + urlAndOptions[1];
     }
 }

@@ -44,7 +44,13 @@ public record LoggedChange(
 
     /** Returns whether the change concerns a Lease, an Event or the compaction marker of the API servers. */
     public boolean isRoutine() {
-        return key.equals("compact_rev_key") || ROUTINE_RESOURCES.contains(object().resource());
+        return isRoutine(key);
+    }
+
+    /** Returns whether the control plane writes an etcd key all the time. */
+    public static boolean isRoutine(String key) {
+        return key.equals("compact_rev_key")
+                || ROUTINE_RESOURCES.contains(RegistryKey.of(key).resource());
     }
 
     /** Describes the change without its value. The text may contain control characters. */

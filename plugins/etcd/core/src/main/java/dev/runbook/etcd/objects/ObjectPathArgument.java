@@ -26,6 +26,11 @@ public record ObjectPathArgument(String text, List<String> segments) {
                 : Optional.empty();
     }
 
+    /** Parses a reference in which a single word is the name of a namespace. */
+    public static ObjectPathArgument parseObjectOrNamespace(String text) {
+        return parse(text.contains("/") ? text : "namespaces/" + text).orElseThrow();
+    }
+
     public boolean matchesEtcdKey(String key) {
         if (text.startsWith("/")) {
             return key.equals(text);

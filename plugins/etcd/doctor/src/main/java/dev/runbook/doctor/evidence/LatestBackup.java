@@ -2,13 +2,10 @@ package dev.runbook.doctor.evidence;
 
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.catalog.Backup;
-import dev.runbook.backup.catalog.BackupPart;
 import dev.runbook.steps.shared.RecoverySource;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The backup from which a cluster would be restored.
@@ -35,20 +32,9 @@ public record LatestBackup(
      * @param store the URL or the absolute path of the store in which the backup was found
      */
     public static LatestBackup of(String store, Backup backup, List<String> keyOptions) {
-        var snapshot = backup.snapshot()
-                .flatMap(BackupPart::parsedManifest)
-                .map(BackupManifest::content)
-                .filter(BackupManifest.Snapshot.class::isInstance)
-                .map(BackupManifest.Snapshot.class::cast);
-        var urlAndOptions = store.split("(?=\\?)", 2);
-        var location = Stream.of(
-                        urlAndOptions[0].replaceAll("/+$", ""),
-                        backup.directory(),
-                        backup.name().baseName())
-                .filter(part -> !part.isEmpty())
-                .collect(Collectors.joining("/"));
+        var snapshot = backup.findSnapshotContent();
         return new LatestBackup(
-                urlAndOptions.length == 1 ? location : location + urlAndOptions[1],
+                backup.formatLocationIn(store),
                 backup.name().taken(),
                 snapshot.map(BackupManifest.Snapshot::revision).orElse(0L),
                 snapshot.map(BackupManifest.Snapshot::clusterId).orElse(""),

@@ -2,8 +2,8 @@ package dev.runbook.objects.undelete;
 
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.RegistryKey;
-import dev.runbook.objects.browse.ObjectIndexEntry;
-import dev.runbook.objects.browse.SnapshotHistory;
+import dev.runbook.objects.search.ObjectIndexEntry;
+import dev.runbook.objects.search.SnapshotHistory;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

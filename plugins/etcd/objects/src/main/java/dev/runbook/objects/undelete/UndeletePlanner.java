@@ -2,7 +2,7 @@ package dev.runbook.objects.undelete;
 
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.history.InferredHistory;
-import dev.runbook.objects.browse.SnapshotHistory;
+import dev.runbook.objects.search.SnapshotHistory;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,18 +57,9 @@ public record UndeletePlanner(
             throw new UndeleteException(
                     "no backup contains " + describeSelection() + " in a restorable state (backups searched: "
                             + history.size() + ")",
-                    "run `runbook browse STORE` to search the backups by partial name");
+                    "run `runbook history NAME --from STORE` to search the backups for a part of the name");
         }
         return newest;
-    }
-
-    /** Builds a plan for restoring deleted objects from the backup with the given index in the snapshot history. */
-    public UndeletePlan planFromBackup(int position)
-            throws IOException, InvalidSnapshotException, InterruptedException {
-        return buildPlan(RelatedObjects.collect(new ObjectSource.InBackup(history, position), selection)
-                .orElseThrow(() -> new UndeleteException(
-                        history.snapshot(position).name() + " does not contain " + describeSelection(),
-                        "choose another backup")));
     }
 
     /**

@@ -137,24 +137,6 @@ public sealed interface BackupJsonOutput extends EtcdJsonOutput {
             long bytes)
             implements BackupJsonOutput {}
 
-    @Doc("The version of a Kubernetes object in one backup.")
-    record ObjectVersion(
-            String object,
-            String backup,
-            Instant taken,
-            @Doc("Whether the object exists in the backup.") boolean exists,
-
-            @Doc("The revision at which the object was last modified, or 0 if the object is not in the backup.")
-            long revision,
-
-            @Doc("Whether the object differs from the version in the previous backup. Always false for the oldest"
-                    + " backup.")
-            boolean changed,
-
-            @Doc("The lines of the YAML diff. Secret values are hidden.")
-            List<String> diff)
-            implements BackupJsonOutput {}
-
     @Doc("The plan and the outcome of `runbook undelete`.")
     record UndeleteResult(
             @Doc("The objects that the plan creates or changes, each in the form KIND.GROUP NAMESPACE/NAME.")

@@ -47,4 +47,20 @@ public sealed interface HistoryJsonOutput extends EtcdJsonOutput {
             @Doc("The alternative commands that undo the change.")
             List<String> undo)
             implements HistoryJsonOutput {}
+
+    @Doc("A difference between a backup and the one before it. The newest change comes first.")
+    record BackupChange(
+            String backup,
+            Instant taken,
+            @Doc("The etcd key of the object.") String key,
+
+            @Doc("One of deleted, changed, created, and present for an object in the oldest backup.")
+            String change,
+
+            @Doc("The location of the backup from which the object can be recovered.")
+            String source,
+
+            @Doc("The lines of the YAML diff, if the command names the object. Secret values are hidden.")
+            List<String> diff)
+            implements HistoryJsonOutput {}
 }

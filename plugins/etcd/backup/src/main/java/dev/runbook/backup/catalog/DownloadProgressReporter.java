@@ -1,19 +1,18 @@
-package dev.runbook.cli.snapshot;
+package dev.runbook.backup.catalog;
 
 import dev.runbook.api.model.ByteSizeFormatter;
-import dev.runbook.backup.catalog.BackupFetcher;
-import dev.runbook.cli.terminal.Terminal;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** Reports the progress of a long backup download every five seconds. */
 public final class DownloadProgressReporter implements BackupFetcher.DownloadProgressListener {
     private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
 
-    private final Terminal terminal;
+    private final Consumer<String> notes;
     private long last = System.nanoTime();
 
-    public DownloadProgressReporter(Terminal terminal) {
-        this.terminal = terminal;
+    public DownloadProgressReporter(Consumer<String> notes) {
+        this.notes = notes;
     }
 
     @Override
@@ -21,8 +20,7 @@ public final class DownloadProgressReporter implements BackupFetcher.DownloadPro
         long now = System.nanoTime();
         if (now - last >= INTERVAL) {
             last = now;
-            terminal.printNote(
-                    object + ": " + ByteSizeFormatter.format(bytes) + " of " + ByteSizeFormatter.format(total));
+            notes.accept(object + ": " + ByteSizeFormatter.format(bytes) + " of " + ByteSizeFormatter.format(total));
         }
     }
 }

@@ -1,4 +1,4 @@
-package dev.runbook.cli.snapshot;
+package dev.runbook.backup.catalog;
 
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.model.ByteSizeFormatter;
@@ -6,24 +6,12 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.BackupName;
-import dev.runbook.backup.catalog.Backup;
-import dev.runbook.backup.catalog.BackupCatalog;
-import dev.runbook.backup.catalog.BackupException;
-import dev.runbook.backup.catalog.BackupFetcher;
-import dev.runbook.backup.catalog.BackupFinder;
-import dev.runbook.backup.catalog.BackupLocation;
 import dev.runbook.backup.store.BackupStoreException;
-import dev.runbook.cli.inventory.BackupStoreConnector;
-import dev.runbook.cli.terminal.CommandError;
-import dev.runbook.cli.terminal.TemporaryDirectory;
-import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.step.BackupResolver;
 import dev.runbook.controlplane.step.SignatureStatus;
 import dev.runbook.controlplane.step.SnapshotFacts;
-import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.formats.crypto.BackupCryptoException;
 import dev.runbook.formats.crypto.DecodingStreams;
-import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,12 +26,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Provides local copies of stored backups and compressed snapshots, fetched to a temporary directory on first use. */
 public final class BackupDownloadCache implements RemoteFileResolver, BackupResolver {
-    private final Terminal terminal;
-    private final BackupStoreConnector access;
-    private final TemporaryDirectory scratch;
+    private final Consumer<String> notes;
+    private final BackupAccess access;
+    private final ScratchDirectory scratch;
 
     private final Map<Path, String> backupUrls = new LinkedHashMap<>();
     /** The locations in the backup store of the snapshots that hosts can download directly. */
@@ -61,18 +50,21 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
 
     private final boolean downloads;
 
-    /** Creates a cache that downloads backups into a temporary directory. The caller must close the directory. */
-    public BackupDownloadCache(Terminal terminal, BackupStoreConnector access, TemporaryDirectory scratch) {
-        this(terminal, access, scratch, true);
+    /** The private directory for the downloaded files. Its owner deletes it. */
+    public interface ScratchDirectory {
+        Path path();
+
+        /** Creates the directory if it is missing, and returns its path. */
+        Path ensureExists() throws IOException;
     }
 
     /**
      * Creates a backup cache in the temporary directory. Snapshots are downloaded only if {@code downloads} is true.
      */
     public BackupDownloadCache(
-            Terminal terminal, BackupStoreConnector access, TemporaryDirectory scratch, boolean downloads) {
+            Consumer<String> notes, BackupAccess access, ScratchDirectory scratch, boolean downloads) {
         this.downloads = downloads;
-        this.terminal = terminal;
+        this.notes = notes;
         this.access = access;
         this.scratch = scratch;
     }
@@ -106,8 +98,8 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         var location = BackupLocation.parse(text);
         try (var store = access.openStore(location.store())) {
             var found = BackupFinder.findBackup(store, location.choice(), access.readAllowedSigners(), Instant.now());
-            found.notes().forEach(terminal::printNote);
-            var fetch = access.createFetcher(store, new DownloadProgressReporter(terminal));
+            found.notes().forEach(notes);
+            var fetch = access.createFetcher(store, notes);
             var manifest = fetch.fetchManifest(found.backup(), location.selectedPartName());
             var object = BackupFetcher.resolveDataObjectName(found.backup(), manifest);
             if (manifest.stored().recipients().isEmpty()
@@ -116,11 +108,11 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             }
             var name = found.backup().name().baseName();
             if (downloads) {
-                terminal.printNote("Downloading backup " + name + " from " + store.url());
+                notes.accept("Downloading backup " + name + " from " + store.url());
                 scratch.ensureExists();
                 fetch.fetchToFile(found.backup(), location.selectedPartName(), local);
             } else if (origins.containsKey(local) && manifest.content() instanceof BackupManifest.Snapshot snapshot) {
-                terminal.printNote("Using backup " + name + " in " + store.url() + " without downloading it: revision "
+                notes.accept("Using backup " + name + " in " + store.url() + " without downloading it: revision "
                         + snapshot.revision() + ", "
                         + ByteSizeFormatter.format(manifest.stored().plainSize()));
                 manifestFacts.put(local, buildSnapshotFactsFromManifest(local, manifest.stored(), snapshot));
@@ -133,7 +125,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             }
             backups.put(local, found.backup());
             return Optional.empty();
-        } catch (IOException | UsageException e) {
+        } catch (IOException e) {
             return Optional.of(Problem.onCommandLine(
                     "no-backup", "cannot use backup " + text + ": " + e.getMessage(), extractHint(e)));
         }
@@ -169,8 +161,6 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                     .sorted(BackupName.OLDEST_FIRST)
                     .map(BackupName::baseName)
                     .toList();
-        } catch (UsageException e) {
-            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -184,18 +174,19 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     public List<StoredSnapshot> listSnapshots(Path local) throws IOException {
         var url = describeOrigin(local.toAbsolutePath());
         try (var store = access.openStore(url)) {
-            return BackupFinder.listRestorableBackups(
-                            store, access.readAllowedSigners(), Instant.now(), terminal::printNote)
-                    .stream()
-                    .map(backup -> LatestBackup.of(url, backup, List.of()))
+            return BackupFinder.listRestorableBackups(store, access.readAllowedSigners(), Instant.now(), notes).stream()
                     .map(backup -> new StoredSnapshot(
-                            resolveLocalPath(backup.location()).orElseThrow(),
-                            backup.taken(),
-                            backup.revision(),
-                            backup.clusterId()))
+                            resolveLocalPath(backup.formatLocationIn(url)).orElseThrow(),
+                            backup.name().taken(),
+                            backup.findSnapshotContent()
+                                    .map(BackupManifest.Snapshot::revision)
+                                    .orElse(0L),
+                            backup.findSnapshotContent()
+                                    .map(BackupManifest.Snapshot::clusterId)
+                                    .orElse("")))
                     .toList();
-        } catch (IOException | UsageException e) {
-            throw new IOException(CommandError.of(e).map(CommandError::text).orElse(e.getMessage()), e);
+        } catch (IOException e) {
+            throw appendHint(e);
         }
     }
 
@@ -229,15 +220,13 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                 .store())) {
             backup.hostFileParts()
                     .forEach(part -> part.findProblem()
-                            .ifPresent(reason -> terminal.printNote(
+                            .ifPresent(reason -> notes.accept(
                                     "cannot use the files of " + part.name() + " in the backup: " + reason)));
-            access.createFetcher(store, new DownloadProgressReporter(terminal))
+            access.createFetcher(store, notes)
                     .fetchHostArchives(backup)
                     .forEach((host, part) -> archives.put(host, part.tar().array()));
-        } catch (BackupCryptoException e) {
-            throw new IOException(e.getMessage() + "; " + e.hint(), e);
-        } catch (UsageException e) {
-            throw new IOException(e.getMessage(), e);
+        } catch (IOException e) {
+            throw appendHint(e);
         }
         return archives;
     }
@@ -267,6 +256,11 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                 Files.createFile(
                         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
                 content);
+    }
+
+    private static IOException appendHint(IOException cause) {
+        var hint = extractHint(cause);
+        return hint.isEmpty() ? cause : new IOException(cause.getMessage() + "; " + hint, cause);
     }
 
     private static String extractHint(Exception cause) {
@@ -306,7 +300,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             if (!DecodingStreams.isCompressedOrEncrypted(file)) {
                 return Optional.empty();
             }
-            terminal.printNote("Decompressing " + file);
+            notes.accept("Decompressing " + file);
             scratch.ensureExists();
             var tempDirectory = Files.createTempDirectory(scratch.path(), "snapshot");
             var copy = tempDirectory.resolve(file.getFileName().toString().replaceFirst("(\\.(zst|gz|age))+$", ""));
@@ -323,9 +317,9 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
             }
             decompressedCopies.put(file, copy);
             return Optional.empty();
-        } catch (BackupCryptoException e) {
-            return Optional.of(Problem.onCommandLine("bad-snapshot", String.valueOf(e.getMessage()), e.hint()));
-        } catch (IOException | UsageException e) {
+        } catch (BackupCryptoException | BackupException e) {
+            return Optional.of(Problem.onCommandLine("bad-snapshot", String.valueOf(e.getMessage()), extractHint(e)));
+        } catch (IOException e) {
             return Optional.of(Problem.onCommandLine(
                     "bad-snapshot",
                     "cannot decompress " + file + " into " + scratch.path() + ": " + e.getMessage(),

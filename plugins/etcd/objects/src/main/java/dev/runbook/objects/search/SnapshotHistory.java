@@ -1,13 +1,23 @@
-package dev.runbook.objects.browse;
+package dev.runbook.objects.search;
 
+import dev.runbook.backup.catalog.Backup;
+import dev.runbook.backup.catalog.BackupAccess;
+import dev.runbook.backup.catalog.BackupException;
+import dev.runbook.backup.catalog.BackupFinder;
+import dev.runbook.backup.catalog.BackupLocation;
+import dev.runbook.backup.store.BackupStore;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.encryption.EncryptionConfiguration;
 import dev.runbook.etcd.encryption.EncryptionConfiguration.DecryptionException;
 import dev.runbook.etcd.snapshot.KeyspaceView;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.etcd.store.MvccKeyValue;
+import dev.runbook.formats.crypto.AllowedSigners;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,8 +34,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotHistory implements AutoCloseable {
     private static final Comparator<ObjectIndexEntry> BY_KEY = Comparator.comparing(ObjectIndexEntry::key);
+    private static final Comparator<TimestampedSnapshot> NEWEST_FIRST =
+            Comparator.comparing(TimestampedSnapshot::taken).reversed();
 
     private final List<TimestampedSnapshot> snapshots;
+    private final List<BackupStore> stores = new ArrayList<>();
     private final SnapshotIndexCache files;
     private final Optional<EncryptionConfiguration> encryption;
     private final Consumer<String> notes;
@@ -47,7 +60,7 @@ public final class SnapshotHistory implements AutoCloseable {
             Optional<EncryptionConfiguration> encryption,
             Consumer<String> notes) {
         this.snapshots = new ArrayList<>(snapshots);
-        this.snapshots.sort(Comparator.comparing(TimestampedSnapshot::taken).reversed());
+        this.snapshots.sort(NEWEST_FIRST);
         this.files = files;
         this.encryption = encryption;
         this.notes = notes;
@@ -62,22 +75,63 @@ public final class SnapshotHistory implements AutoCloseable {
     }
 
     /**
-     * Loads the indexes of all snapshots and skips unreadable snapshots. Returns a message for each skipped snapshot.
-     * Throws an exception if no snapshot is readable.
+     * Opens snapshot files, backup stores and single backups as one history. A backup is downloaded when it is first read.
+     *
+     * @param cache the directory for the indexes of the snapshots
      */
-    public List<String> indexAllSnapshots() throws IOException, InvalidSnapshotException {
-        var skipped = new ArrayList<String>();
-        for (int position = size() - 1; position >= 0; position--) {
-            try {
-                loadIndex(position);
-            } catch (IOException | InvalidSnapshotException e) {
-                if (size() == 1) {
-                    throw e;
-                }
-                skipped.add("skipped snapshot " + snapshots.remove(position).name() + ": " + e.getMessage());
+    public static SnapshotHistory open(
+            List<String> sources,
+            BackupAccess access,
+            Path cache,
+            Optional<EncryptionConfiguration> encryption,
+            Consumer<String> notes)
+            throws IOException {
+        var history = new SnapshotHistory(
+                List.of(), new SnapshotIndexCache(cache, access.readAgeIdentities()), encryption, notes);
+        try {
+            for (var source : sources) {
+                history.addSource(source, access);
             }
+            if (history.snapshots.isEmpty() && !sources.isEmpty()) {
+                throw new BackupException(
+                        "the backup has no complete snapshot", "run `runbook backups list STORE` to see why");
+            }
+        } catch (IOException | RuntimeException e) {
+            history.close();
+            throw e;
         }
-        return skipped;
+        history.snapshots.sort(NEWEST_FIRST);
+        return history;
+    }
+
+    private void addSource(String source, BackupAccess access) throws IOException {
+        if (BackupLocation.tryParse(source).isEmpty() && Files.isRegularFile(Path.of(source))) {
+            var unsigned = access.checkUnsignedFile(Path.of(source));
+            if (unsigned.isPresent()) {
+                throw new BackupException(
+                        unsigned.get().summary(), unsigned.get().next());
+            }
+            snapshots.add(TimestampedSnapshot.of(Path.of(source)));
+            return;
+        }
+        var location = BackupLocation.parse(source);
+        var store = access.openStore(location.store());
+        stores.add(store);
+        var fetcher = access.createFetcher(store, notes);
+        findBackups(store, location.choice(), access.readAllowedSigners()).stream()
+                .filter(Backup::hasCompleteSnapshot)
+                .forEach(backup -> snapshots.add(TimestampedSnapshot.of(backup, location.store(), fetcher)));
+    }
+
+    private List<Backup> findBackups(
+            BackupStore store, BackupLocation.BackupSelector choice, Optional<AllowedSigners> signers)
+            throws IOException {
+        if (choice.equals(new BackupLocation.BackupSelector.LatestBackupSelector(false))) {
+            return BackupFinder.listRestorableBackups(store, signers, Instant.now(), notes);
+        }
+        var found = BackupFinder.findBackup(store, choice, signers, Instant.now());
+        found.notes().forEach(notes);
+        return List.of(found.backup());
     }
 
     /** Returns the index entries of all objects in a snapshot, sorted by key. */
@@ -143,7 +197,7 @@ public final class SnapshotHistory implements AutoCloseable {
     private KeyspaceView openKeyspaceView(int position) throws IOException, InvalidSnapshotException {
         var snapshot = snapshot(position);
         if (openSnapshot == null || !openSnapshot.snapshot().equals(snapshot)) {
-            close();
+            closeSnapshot();
             notes.accept("Reading " + snapshot.name());
             var file = snapshot.opener().open();
             try {
@@ -158,6 +212,11 @@ public final class SnapshotHistory implements AutoCloseable {
 
     @Override
     public void close() {
+        closeSnapshot();
+        stores.forEach(BackupStore::close);
+    }
+
+    private void closeSnapshot() {
         if (openSnapshot != null) {
             openSnapshot.file().close();
             openSnapshot = null;

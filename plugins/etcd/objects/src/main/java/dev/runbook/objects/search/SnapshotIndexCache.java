@@ -1,4 +1,4 @@
-package dev.runbook.objects.browse;
+package dev.runbook.objects.search;
 
 import dev.runbook.api.model.Sha256;
 import dev.runbook.formats.crypto.AgeDecryptionKeys;

@@ -1,4 +1,4 @@
-package dev.runbook.objects.browse;
+package dev.runbook.objects.search;
 
 import dev.runbook.etcd.objects.ObjectMetaDecoder;
 import dev.runbook.etcd.objects.RegistryKey;

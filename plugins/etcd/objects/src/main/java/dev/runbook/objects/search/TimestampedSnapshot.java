@@ -1,4 +1,4 @@
-package dev.runbook.objects.browse;
+package dev.runbook.objects.search;
 
 import dev.runbook.backup.catalog.Backup;
 import dev.runbook.backup.catalog.BackupFetcher;
@@ -14,11 +14,12 @@ import java.util.List;
 /**
  * A timestamped etcd snapshot in a file or a backup store.
  *
+ * @param location the argument that selects the snapshot in a command
  * @param identity a string that changes whenever the snapshot's content changes
  * @param recipients the age recipients for which the snapshot and its index are encrypted
  */
 public record TimestampedSnapshot(
-        String name, Instant taken, String identity, List<String> recipients, SnapshotOpener opener) {
+        String name, String location, Instant taken, String identity, List<String> recipients, SnapshotOpener opener) {
     public TimestampedSnapshot {
         recipients = List.copyOf(recipients);
     }
@@ -33,6 +34,7 @@ public record TimestampedSnapshot(
         var written = Files.getLastModifiedTime(file).toInstant();
         return new TimestampedSnapshot(
                 file.toString(),
+                file.toString(),
                 written,
                 file.toRealPath() + " " + Files.size(file) + " " + written,
                 List.of(),
@@ -40,13 +42,14 @@ public record TimestampedSnapshot(
     }
 
     /** Creates a timestamped snapshot from a backup, which must contain a complete etcd snapshot. */
-    public static TimestampedSnapshot of(Backup backup, BackupFetcher fetcher) {
+    public static TimestampedSnapshot of(Backup backup, String store, BackupFetcher fetcher) {
         var stored = backup.snapshot()
                 .flatMap(BackupPart::parsedManifest)
                 .orElseThrow()
                 .stored();
         return new TimestampedSnapshot(
                 backup.name().baseName(),
+                backup.formatLocationIn(store),
                 backup.name().taken(),
                 stored.sha256(),
                 stored.recipients(),

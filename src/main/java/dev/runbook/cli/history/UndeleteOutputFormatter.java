@@ -1,4 +1,4 @@
-package dev.runbook.cli.browse;
+package dev.runbook.cli.history;
 
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.objects.undelete.ObjectResult;
@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Formats the plan and the results of {@code runbook undelete}, for both the terminal and the web page. */
+/** Formats the plan and the results of {@code runbook undelete}. */
 final class UndeleteOutputFormatter {
     private static final String DETAIL_INDENT = "      ";
 

@@ -1,0 +1,109 @@
+package dev.runbook.recovery;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.model.CommandText;
+import dev.runbook.controlplane.action.TemporaryClusterAction;
+import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.runner.PlanResult;
+import dev.runbook.runner.RunStore;
+import dev.runbook.runner.UsageException;
+import dev.runbook.runtime.journal.RunEvent;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A run that was rolled back because its temporary member could not replay a write-ahead log.
+ *
+ * @param survivors the values of the input "survivor" with which the runbook can be applied again, best first
+ * @param advice the lines to print if no survivor is left
+ */
+public record FailedLogReplay(List<String> survivors, List<String> advice) {
+    private static final String SURVIVOR_INPUT = "survivor";
+    private static final String INVENTORY_PLACEHOLDER = "-i INVENTORY";
+
+    /** Plans and applies a runbook again. */
+    @FunctionalInterface
+    public interface Attempt {
+        /** Applies the runbook with one more input, which selects the survivor, and returns the result of planning. */
+        PlanResult apply(String survivor, RunbookLoadRequest.InputArgument input) throws UsageException, IOException;
+    }
+
+    /** Examines the journal of a plan that was applied. Returns empty if the run ended otherwise, such as after Ctrl-C. */
+    public static Optional<FailedLogReplay> find(PlanResult planned, RunStore store) throws UsageException {
+        var events = readEvents(planned, store);
+        if (!(planned instanceof PlanResult.PreparedPlan ready) || !hasEnded(events, RunEvent.ExitState.ROLLED_BACK)) {
+            return Optional.empty();
+        }
+        // Other steps may have effects that the user does not want repeated.
+        boolean canRepeat =
+                ready.plan().steps().size() == 1 && ready.call().inputs().containsKey(SURVIVOR_INPUT);
+        return findFallbackOfFailedMember(events)
+                .map(fallback -> new FailedLogReplay(canRepeat ? fallback.survivors() : List.of(), fallback.advice()));
+    }
+
+    /** Tries the other survivors for as long as their logs cannot be replayed either. Returns whether one succeeded. */
+    public boolean retry(RunStore store, Attempt attempt) throws UsageException, IOException {
+        for (var survivor : survivors) {
+            var planned = attempt.apply(
+                    survivor, new RunbookLoadRequest.InputArgument(SURVIVOR_INPUT + "=" + survivor, "-e"));
+            if (find(planned, store).isEmpty()) {
+                return hasEnded(readEvents(planned, store), RunEvent.ExitState.SUCCEEDED);
+            }
+        }
+        return false;
+    }
+
+    private static List<RunEvent> readEvents(PlanResult planned, RunStore store) throws UsageException {
+        return planned instanceof PlanResult.PreparedPlan ready
+                ? store.readEvents(ready.plan().run().id()).orElse(List.of())
+                : List.of();
+    }
+
+    private static boolean hasEnded(List<RunEvent> events, RunEvent.ExitState state) {
+        return events.stream().anyMatch(event -> event instanceof RunEvent.RunEnded ended && ended.ending() == state);
+    }
+
+    /** Identifies the action that caused the rollback by its position in the step. */
+    private static Optional<TemporaryClusterAction.Fallback> findFallbackOfFailedMember(List<RunEvent> events) {
+        var steps = new HashMap<Integer, RunEvent.StepIntended>();
+        var failures = new HashMap<String, RunEvent.ActionEnded>();
+        for (var event : events) {
+            if (event instanceof RunEvent.StepIntended step) {
+                steps.put(step.step(), step);
+            } else if (event instanceof RunEvent.ActionEnded ended
+                    && ended.result().findFailure().isPresent()) {
+                failures.put(ended.host(), ended);
+            } else if (event instanceof RunEvent.RollbackBegan(var _, RunEvent.StopCause.ActionFailed cause)
+                    && steps.get(cause.step()) instanceof RunEvent.StepIntended step) {
+                var actions = step.actions().getOrDefault(cause.host(), List.of());
+                return Optional.ofNullable(failures.get(cause.host()))
+                        .filter(ended -> ended.step() == cause.step() && runsMember(actions.get(ended.index())))
+                        .flatMap(_ -> findFallback(actions));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean runsMember(Action action) {
+        return action instanceof TemporaryClusterAction.StartTemporaryMember
+                || action instanceof TemporaryClusterAction.AwaitTemporaryMembers
+                || action instanceof TemporaryClusterAction.SaveTemporaryMemberData;
+    }
+
+    private static Optional<TemporaryClusterAction.Fallback> findFallback(List<Action> actions) {
+        return actions.stream()
+                .filter(TemporaryClusterAction.SaveTemporaryMemberData.class::isInstance)
+                .map(action -> ((TemporaryClusterAction.SaveTemporaryMemberData) action).fallback())
+                .findFirst();
+    }
+
+    /** Returns the advice, with the given connection options added to each of its commands. */
+    public List<String> formatAdvice(List<String> options) {
+        var arguments = (INVENTORY_PLACEHOLDER + " " + CommandText.formatCommandLine(options)).strip();
+        return advice.stream()
+                .map(line -> line.replace(INVENTORY_PLACEHOLDER, arguments))
+                .toList();
+    }
+}
