@@ -130,8 +130,7 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static String formatAge(Optional<Instant> time, Instant now) {
-        return time.map(then -> DisplayFormatter.formatAge(Duration.between(then, now)))
-                .orElse("never");
+        return time.map(then -> Durations.describe(Duration.between(then, now))).orElse("never");
     }
 
     private static long computeTotalSize(ClusterBackupCatalog cluster) {

@@ -1,5 +1,6 @@
 package dev.runbook.cli.prove;
 
+import dev.runbook.api.step.Durations;
 import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.apply.PlanningProgressPrinter;
 import dev.runbook.cli.inventory.BackupStoreConnector;
@@ -100,7 +101,7 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         if (!terminal.isJsonEnabled()) {
             terminal.printLines(new SimulationResultFormatter(terminal.style()).render(proof));
         }
-        terminal.printNote("%.1f s".formatted(elapsed.toMillis() / 1000.0));
+        terminal.printNote(Durations.describeInSeconds(elapsed));
     }
 
     private static RunbookLoadRequest withInventoriesAndValues(

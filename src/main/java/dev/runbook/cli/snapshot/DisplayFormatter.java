@@ -1,6 +1,5 @@
 package dev.runbook.cli.snapshot;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -10,18 +9,6 @@ import java.util.stream.IntStream;
 public final class DisplayFormatter {
 
     private DisplayFormatter() {}
-
-    /** Formats an age in its two largest units, such as {@code 3 d 4 h}. A negative age (clock skew) counts as zero. */
-    public static String formatAge(Duration age) {
-        if (age.isNegative()) {
-            return formatAge(Duration.ZERO);
-        }
-        return age.toDays() > 0
-                ? age.toDays() + " d " + age.toHoursPart() + " h"
-                : age.toHours() > 0
-                        ? age.toHours() + " h " + age.toMinutesPart() + " min"
-                        : age.toMinutes() + " min " + age.toSecondsPart() + " s";
-    }
 
     /** Aligns rows in columns that are as wide as their widest cell. The last column is not padded. */
     public static List<String> alignColumns(List<List<String>> rows) {

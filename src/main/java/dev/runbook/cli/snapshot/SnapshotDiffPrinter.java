@@ -1,6 +1,7 @@
 package dev.runbook.cli.snapshot;
 
 import dev.runbook.api.model.CountFormatter;
+import dev.runbook.api.step.Durations;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.KeyChange;
@@ -74,7 +75,7 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
                         .map(instant -> "newest object created at " + instant + " ("
                                 + (instant.isAfter(Instant.now())
                                         ? "in the future, which indicates clock skew"
-                                        : DisplayFormatter.formatAge(Duration.between(instant, Instant.now())) + " ago")
+                                        : Durations.describe(Duration.between(instant, Instant.now())) + " ago")
                                 + ")")
                         .orElse("age unknown because its newest keys have no creation timestamp");
     }

@@ -152,7 +152,7 @@ class FileParametersTest extends LocalShellsTestBase {
         copy: {src: DIR, dest: DIR/new, remote_src: true}            ; into itself
         copy: {content: a, dest: DIR/new, validate: visudo}          ; must contain %s
         lineinfile: {path: DIR/none, line: a}                        ; because it does not exist
-        lineinfile: {path: DIR/app.conf, line: a, regexp: '(?>a)'}   ; not supported
+        lineinfile: {path: DIR/app.conf, line: a, regexp: '(?(1))'}  ; not supported
         lineinfile: {path: DIR/app.conf, regexp: '', state: absent}  ; would match every line
         blockinfile: {path: DIR/app.conf, block: a, marker: '# app'} ; contains {mark}
         blockinfile: {path: DIR/a, block: BEGIN, marker: '{mark}'}   ; its own marker

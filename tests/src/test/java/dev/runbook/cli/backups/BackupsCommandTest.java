@@ -58,7 +58,7 @@ class BackupsCommandTest {
                         .expect(ExitCode.DONE)
                         .stdout())
                 .contains(newer, "never")
-                .containsPattern("6 h [0-4] min");
+                .containsPattern("6 h( [1-4] min)?  ");
         assertThat(metrics)
                 .content()
                 .contains("runbook_backup_latest_timestamp_seconds{cluster=\"prod\"} "

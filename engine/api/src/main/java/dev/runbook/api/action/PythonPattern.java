@@ -3,6 +3,7 @@ package dev.runbook.api.action;
 import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.api.model.TextParseException;
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -18,10 +19,10 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * A regular expression with the meaning that Python's module {@code re} gives to a pattern of bytes. All searched and
- * returned strings have one character for each byte. A construct that Java would match differently is refused.
+ * A regular expression with the meaning that Python's module {@code re} gives to it. A construct that Java would match
+ * differently is refused.
  */
-final class PythonPattern {
+public final class PythonPattern {
     private static final Pattern FLAGS = Pattern.compile("\\(\\?([aimsx]+)\\)");
     private static final Pattern COMMENT = Pattern.compile("\\(\\?#[^)\\\\]*\\)");
     private static final Pattern VERBOSE_SPACE = Pattern.compile("\\s+|#[^\n]*");
@@ -29,10 +30,11 @@ final class PythonPattern {
     private static final Pattern ANCHOR = Pattern.compile("[$^]|\\\\[AZbB]");
     private static final Pattern CATEGORY = Pattern.compile("\\\\[dDsSwW]");
     private static final Pattern CAPTURE = Pattern.compile("\\((?!\\?)|\\(\\?P<([A-Za-z_]\\w*)>");
-    private static final Pattern PLAIN_GROUP = Pattern.compile("\\(\\?[is]*(?:-[is]+)?:");
-    private static final Pattern LOOKAROUND = Pattern.compile("\\(\\?<?[=!]");
+    private static final Pattern PLAIN_GROUP = Pattern.compile("\\(\\?([imsx]*)(?:-([imsx]+))?:");
+    private static final Pattern ATOMIC_GROUP = Pattern.compile("\\(\\?(?:<?[=!]|>)");
     private static final Pattern REFERENCE = Pattern.compile("\\\\(?![0-7]{3})([1-9]\\d?)|\\(\\?P=([A-Za-z_]\\w*)\\)");
     private static final Pattern HEXADECIMAL = Pattern.compile("x(\\p{XDigit}{2})");
+    private static final Pattern UNICODE = Pattern.compile("u\\p{XDigit}{4}|U00(?:0\\p{XDigit}|10)\\p{XDigit}{4}");
     private static final Pattern OCTAL = Pattern.compile("(?![4-7][0-7]{2})[0-7]{1,3}");
     private static final Pattern RANGE = Pattern.compile("-(?!])");
     private static final Pattern TEMPLATE_ESCAPE = Pattern.compile(
@@ -42,46 +44,106 @@ final class PythonPattern {
 
     private final String original;
     private final String source;
+    private final boolean isText;
     private final Map<String, Integer> closedGroups = new HashMap<>();
 
-    /** The groups in a repetition or a lookaround, in which Java keeps the captures of attempts that it has abandoned. */
-    private final BitSet unreliableGroups = new BitSet();
+    /** The groups that keep the capture of an abandoned attempt in Java: those in lookarounds and atomic groups. */
+    private final BitSet atomicGroups = new BitSet();
+
+    /** The groups that a match may try and then abandon. */
+    private final BitSet optionalGroups = new BitSet();
+
+    /** The groups in a repetition that can match the empty string, which Java and Python end at different times. */
+    private final BitSet emptyLoopGroups = new BitSet();
 
     private final BitSet referencedGroups = new BitSet();
     private final Pattern compiled;
-    private String flags = "";
+    private String flags;
     private Matcher token;
     private int position;
     private int groups;
 
-    /** Translates a pattern, or throws a {@link TextParseException} that names the invalid or unsupported part. */
-    PythonPattern(String pattern) {
+    /** A translated part of the pattern, with the least and the greatest number of characters that it matches. */
+    private record Part(String java, double shortest, double longest) {}
+
+    /**
+     * Translates a pattern of bytes. All searched and returned strings have one character for each byte.
+     *
+     * @throws TextParseException which names the invalid or unsupported part
+     */
+    public PythonPattern(String pattern) {
+        this(pattern, false, "a");
+    }
+
+    /**
+     * Translates a pattern of Unicode text.
+     *
+     * @param flags the letters of the flags that apply to the whole pattern, such as {@code im}
+     * @throws TextParseException which names the invalid or unsupported part, but does not quote the pattern
+     */
+    public static PythonPattern forText(String pattern, String flags) {
+        return new PythonPattern(pattern, true, flags);
+    }
+
+    private PythonPattern(String pattern, boolean isText, String initialFlags) {
+        this.isText = isText;
         original = pattern;
-        source = ByteStrings.encode(pattern);
+        source = isText ? pattern : new String(pattern.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        flags = initialFlags;
         token = FLAGS.matcher("");
         while (accept(FLAGS)) {
             flags += token.group(1);
         }
-        var translated = readAlternatives(false);
+        var translated = readAlternatives().java();
         if (position < source.length()) {
             throw refuse("this parenthesis was never opened");
         }
-        if (referencedGroups.intersects(unreliableGroups)) {
-            throw refuse("a reference to a group in a repetition or a lookaround is not supported");
-        }
+        referencedGroups.stream().forEach(this::requireReliable);
         try {
-            compiled = Pattern.compile("(?d" + flags.replaceAll("[amx]", "") + ")" + translated);
+            compiled = Pattern.compile(
+                    "(?d" + (flags.contains("a") ? "" : "U") + (flags.contains("i") ? "i" : "") + ")" + translated);
         } catch (PatternSyntaxException e) {
             throw refuse(e.getDescription().toLowerCase(Locale.ROOT));
         }
     }
 
-    boolean isMultiline() {
+    /** Returns the equivalent Java pattern. Use {@link #findGroup} before reading one of its groups. */
+    public Pattern toJava() {
+        return compiled;
+    }
+
+    /**
+     * Returns the number of a group, given its name or number.
+     *
+     * @throws IllegalArgumentException if there is no such group, or Java may capture something else with it
+     */
+    public int findGroup(String name) {
+        int group = name.equals("0") ? 0 : closedGroups.getOrDefault(name, -1);
+        if (group < 0) {
+            throw new IllegalArgumentException(
+                    "the regular expression has no group " + name + "; before a digit, write a reference as \\g<1>");
+        }
+        requireReliable(group);
+        return group;
+    }
+
+    private void requireReliable(int group) {
+        if (emptyLoopGroups.get(group)) {
+            throw refuse("using group " + group
+                    + " is not supported, because it is repeated and the repeated part can be empty");
+        }
+        if (atomicGroups.get(group) && optionalGroups.get(group)) {
+            throw refuse("using group " + group
+                    + " is not supported, because it is optional and in a lookaround or an atomic group");
+        }
+    }
+
+    public boolean isMultiline() {
         return flags.contains("m");
     }
 
     /** Returns the first match, or throws an IllegalArgumentException if the search is too expensive. */
-    Optional<Matcher> search(String text) {
+    public Optional<Matcher> search(String text) {
         return guard(() -> {
             try {
                 return Optional.of(compiled.matcher(EvaluationGuard.addCheckpoints(text)))
@@ -96,7 +158,7 @@ final class PythonPattern {
     }
 
     /** Runs searches with this pattern within one limit for all of them. */
-    <T> T guard(Supplier<T> searches) {
+    public <T> T guard(Supplier<T> searches) {
         try {
             return new EvaluationGuard().run(searches);
         } catch (LimitExceededException e) {
@@ -107,12 +169,12 @@ final class PythonPattern {
         }
     }
 
-    boolean isFoundIn(String text) {
+    public boolean isFoundIn(String text) {
         return search(text).isPresent();
     }
 
     /** Replaces the escapes and group references in a template, like {@code Match.expand}. */
-    String expand(String template, IntFunction<String> captures) {
+    public String expand(String template, IntFunction<String> captures) {
         return TEMPLATE_ESCAPE
                 .matcher(template)
                 .replaceAll(escape -> Matcher.quoteReplacement(expandEscape(escape, captures)));
@@ -128,41 +190,39 @@ final class PythonPattern {
                 return Character.toString(CONTROLS.charAt(CONTROL_NAMES.indexOf(other)));
             }
             if (other.matches("[A-Za-z]?")) {
-                throw new IllegalArgumentException("`line` has the invalid escape " + escape.group()
-                        + "; with `backrefs`, write a backslash as \\\\");
+                throw new IllegalArgumentException(
+                        "the replacement has the invalid escape " + escape.group() + "; write a backslash as \\\\");
             }
             return escape.group();
         }
         var name = Objects.requireNonNullElse(escape.group("number"), escape.group("name"));
-        int group = name.equals("0") ? 0 : closedGroups.getOrDefault(name, -1);
-        if (group < 0) {
-            throw new IllegalArgumentException("`line` refers to group " + name
-                    + ", which `regexp` does not have; before a digit, write a reference as \\g<1>");
-        }
-        if (unreliableGroups.get(group)) {
-            throw new IllegalArgumentException("`line` refers to group " + name
-                    + ", but a group in a repetition or a lookaround is not supported; put the group around"
-                    + " the repetition");
-        }
-        return Objects.requireNonNullElse(captures.apply(group), "");
+        return Objects.requireNonNullElse(captures.apply(findGroup(name)), "");
     }
 
-    private String readAlternatives(boolean isLookbehind) {
-        var result = new StringBuilder();
-        for (skipComments(); position < source.length() && source.charAt(position) != ')'; skipComments()) {
-            if (accept('|')) {
-                if (isLookbehind) {
-                    throw refuse("alternatives in a lookbehind are not supported");
-                }
-                result.append('|');
-            } else if (accept(ANCHOR)) {
-                result.append(translateAnchor(token.group()));
-            } else {
-                int firstGroup = groups + 1;
-                result.append(readAtom(isLookbehind)).append(readRepetition(firstGroup, isLookbehind));
-            }
+    private Part readAlternatives() {
+        int firstGroup = groups + 1;
+        var result = readSequence();
+        while (accept('|')) {
+            var next = readSequence();
+            result = new Part(
+                    result.java() + "|" + next.java(),
+                    Math.min(result.shortest(), next.shortest()),
+                    Math.max(result.longest(), next.longest()));
+            optionalGroups.set(firstGroup, groups + 1);
         }
-        return result.toString();
+        return result;
+    }
+
+    private Part readSequence() {
+        var result = new Part("", 0, 0);
+        for (skipComments(); position < source.length() && ")|".indexOf(source.charAt(position)) < 0; skipComments()) {
+            var next = accept(ANCHOR) ? new Part(translateAnchor(token.group()), 0, 0) : readRepetition();
+            result = new Part(
+                    result.java() + next.java(),
+                    result.shortest() + next.shortest(),
+                    result.longest() + next.longest());
+        }
+        return result;
     }
 
     private String translateAnchor(String anchor) {
@@ -174,25 +234,39 @@ final class PythonPattern {
         };
     }
 
-    private String readRepetition(int firstGroup, boolean isLookbehind) {
+    private Part readRepetition() {
+        int firstGroup = groups + 1;
+        var atom = readAtom();
         skipComments();
         if (!accept(REPETITION)) {
-            return "";
+            return atom;
         }
-        var repetition = token.group().replace("{,", "{0,");
-        if (isLookbehind && !repetition.matches("\\{\\d+}")) {
-            throw refuse("a lookbehind must have a fixed length");
+        var repetition = switch (token.group()) {
+            case "*" -> "{0,}";
+            case "+" -> "{1,}";
+            case "?" -> "{0,1}";
+            case String counted -> counted.replace("{,", "{0,");
+        };
+        var counts = repetition.replaceAll("[{}]", "").split(",", -1);
+        double most =
+                counts[counts.length - 1].isEmpty() ? Double.MAX_VALUE : Double.parseDouble(counts[counts.length - 1]);
+        optionalGroups.set(firstGroup, groups + 1);
+        if (most > 1 && atom.shortest() == 0) {
+            emptyLoopGroups.set(firstGroup, groups + 1);
         }
-        if (!repetition.equals("?")) {
-            unreliableGroups.set(firstGroup, groups + 1);
+        var mode = accept('?') ? "?" : accept('+') ? "+" : "";
+        if (mode.equals("+")) {
+            atomicGroups.set(firstGroup, groups + 1);
         }
-        if (accept('+')) {
-            throw refuse("possessive repetitions are not supported");
-        }
-        return accept('?') ? repetition + "?" : repetition;
+        // When Java backtracks in a repetition without alternatives, it does not restore the captures inside it.
+        var repeated = groups < firstGroup ? atom.java() : "(?:" + atom.java() + "|(?!))";
+        return new Part(
+                repeated + repetition + mode,
+                atom.shortest() * Double.parseDouble(counts[0]),
+                Math.min(atom.longest() * most, Double.MAX_VALUE));
     }
 
-    private String readAtom(boolean isLookbehind) {
+    private Part readAtom() {
         if (accept(REPETITION)) {
             position = token.start();
             throw refuse("there is nothing to repeat before " + token.group());
@@ -203,43 +277,59 @@ final class PythonPattern {
                 throw refuse(token.group() + " does not refer to an earlier group");
             }
             referencedGroups.set(group);
-            return "(?:\\" + group + ")";
+            return new Part("(?:\\" + group + ")", 0, Integer.MAX_VALUE);
         }
         if (source.charAt(position) == '(') {
-            return readGroup(isLookbehind);
-        }
-        if (accept('[')) {
-            return readCharacterClass();
+            var group = readGroup();
+            if (!accept(')')) {
+                throw refuse("a closing parenthesis is missing");
+            }
+            return group;
         }
         if (accept('.')) {
-            return ".";
+            return new Part(flags.contains("s") ? "[\\s\\S]" : ".", 1, 1);
         }
-        return accept(CATEGORY) ? token.group() : readLiteral();
+        return new Part(accept('[') ? readCharacterClass() : accept(CATEGORY) ? token.group() : readLiteral(), 1, 1);
     }
 
-    private String readGroup(boolean isLookbehind) {
+    private Part readGroup() {
         int first = groups + 1;
-        String group;
         if (accept(CAPTURE)) {
             var name = token.group(1);
             groups++;
-            group = "(" + readAlternatives(isLookbehind);
+            var group = readGroupContent("(");
             closedGroups.put(Integer.toString(first), first);
             if (name != null && closedGroups.put(name, first) != null) {
                 throw refuse("two groups have the name " + name);
             }
-        } else if (accept(PLAIN_GROUP)) {
-            group = token.group() + readAlternatives(isLookbehind);
-        } else if (accept(LOOKAROUND)) {
-            group = token.group() + readAlternatives(token.group().contains("<"));
-            unreliableGroups.set(first, groups + 1);
-        } else {
+            return group;
+        }
+        if (accept(PLAIN_GROUP)) {
+            var outer = flags;
+            flags = (flags + token.group(1))
+                    .replaceAll("[-" + Objects.requireNonNullElse(token.group(2), "") + "]", "");
+            var group = readGroupContent(flags.contains("i") ? "(?i:" : "(?-i:");
+            flags = outer;
+            return group;
+        }
+        if (!accept(ATOMIC_GROUP)) {
             throw refuse("this kind of group is not supported, and flags such as (?i) must come first");
         }
-        if (!accept(')')) {
-            throw refuse("a closing parenthesis is missing");
+        var opening = token.group();
+        var group = readGroupContent(opening);
+        if (opening.contains("<") && group.shortest() != group.longest()) {
+            throw refuse("a lookbehind must have a fixed length");
         }
-        return group + ")";
+        atomicGroups.set(first, groups + 1);
+        if (opening.contains("!")) {
+            optionalGroups.set(first, groups + 1);
+        }
+        return opening.contains(">") ? group : new Part(group.java(), 0, 0);
+    }
+
+    private Part readGroupContent(String opening) {
+        var content = readAlternatives();
+        return new Part(opening + content.java() + ")", content.shortest(), content.longest());
     }
 
     private String readCharacterClass() {
@@ -259,32 +349,38 @@ final class PythonPattern {
 
     /** Returns a character as an escape, because Java gives a meaning to some characters that Python takes literally. */
     private String readLiteral() {
-        return "\\x" + HexFormat.of().toHexDigits((byte) (accept('\\') ? readEscape() : readCharacter()));
+        int character = accept('\\') ? readEscape() : readCharacter();
+        return character < 128 ? "\\x" + HexFormat.of().toHexDigits((byte) character) : Character.toString(character);
     }
 
     private int readEscape() {
         if (accept(HEXADECIMAL)) {
             return Integer.parseInt(token.group(1), 16);
         }
+        if (isText && accept(UNICODE)) {
+            return Integer.parseInt(token.group().substring(1), 16);
+        }
         if (accept(OCTAL)) {
             return Integer.parseInt(token.group(), 8);
         }
-        char name = readCharacter();
+        int name = readCharacter();
         if (CONTROL_NAMES.indexOf(name) >= 0) {
             return CONTROLS.charAt(CONTROL_NAMES.indexOf(name));
         }
         if (name < 128 && Character.isLetterOrDigit(name)) {
             position -= 2;
-            throw refuse("\\" + name + " is not a valid escape");
+            throw refuse("\\" + Character.toString(name) + " is not a valid escape");
         }
         return name;
     }
 
-    private char readCharacter() {
+    private int readCharacter() {
         if (position == source.length()) {
             throw refuse("a character class or an escape is incomplete");
         }
-        return source.charAt(position++);
+        int character = source.codePointAt(position);
+        position += Character.charCount(character);
+        return character;
     }
 
     private void skipComments() {
@@ -311,7 +407,7 @@ final class PythonPattern {
                 original,
                 Math.min(position, original.length() - 1),
                 1,
-                "cannot use the regular expression " + original + ": " + reason,
+                "cannot use the regular expression" + (isText ? "" : " " + original) + ": " + reason,
                 "use the syntax of Python's module re, with a backslash before a special character that is meant"
                         + " literally");
     }

@@ -1,6 +1,7 @@
 package dev.runbook.api.step;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,32 @@ public final class Durations {
         appendAmountWithUnit(text, duration.toSecondsPart(), "s");
         appendAmountWithUnit(text, duration.toMillisPart(), "ms");
         return text.isEmpty() ? "0s" : text.toString();
+    }
+
+    /**
+     * Describes a duration for a reader in its two largest units, such as {@code 45 s}, {@code 2 min 5 s} or {@code 3 d}.
+     * A negative duration, which results from clock skew, counts as zero.
+     */
+    public static String describe(Duration duration) {
+        var time = Duration.ofSeconds(Math.max(0, duration.plusMillis(500).toSeconds()));
+        if (time.toDays() > 0) {
+            return time.toDays() + " d" + describeRest(time.toHoursPart(), "h");
+        }
+        if (time.toHours() > 0) {
+            return time.toHours() + " h" + describeRest(time.toMinutesPart(), "min");
+        }
+        return time.toMinutes() > 0
+                ? time.toMinutes() + " min" + describeRest(time.toSecondsPart(), "s")
+                : time.toSeconds() + " s";
+    }
+
+    private static String describeRest(int amount, String unit) {
+        return amount == 0 ? "" : " " + amount + " " + unit;
+    }
+
+    /** Describes a measured time in seconds with one decimal, such as {@code 12.5 s}. */
+    public static String describeInSeconds(Duration duration) {
+        return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
     }
 
     private static void appendAmountWithUnit(StringBuilder text, long amount, String unit) {

@@ -27,4 +27,10 @@ class DurationsTest {
         var duration = Duration.ofMillis(milliseconds);
         assertThat(Durations.parse(Durations.format(duration))).contains(duration);
     }
+
+    @ParameterizedTest
+    @CsvSource({"PT-5S, 0 s", "PT0.4S, 0 s", "PT59.6S, 1 min", "PT125S, 2 min 5 s", "PT6H30S, 6 h", "PT76H5M, 3 d 4 h"})
+    void describesDurationInItsTwoLargestUnits(Duration duration, String expected) {
+        assertThat(Durations.describe(duration)).isEqualTo(expected);
+    }
 }

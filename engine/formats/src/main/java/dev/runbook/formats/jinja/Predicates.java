@@ -72,6 +72,7 @@ final class Predicates {
                                     arguments.take("pattern"),
                                     arguments.takeFlag("ignorecase"),
                                     arguments.takeFlag("multiline"))
+                            .toJava()
                             .matcher(EvaluationGuard.addCheckpoints(toText(value)));
                     return name.equals("match") ? matcher.lookingAt() : matcher.find();
                 };

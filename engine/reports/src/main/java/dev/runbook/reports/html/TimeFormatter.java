@@ -1,5 +1,6 @@
 package dev.runbook.reports.html;
 
+import dev.runbook.api.step.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -26,16 +27,7 @@ final class TimeFormatter {
     }
 
     static String format(Duration time) {
-        if (time.toMillis() < 9_950) {
-            return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
-        }
-        long seconds = Math.round(time.toMillis() / 1000.0);
-        if (seconds < 120) {
-            return seconds + " s";
-        }
-        return seconds < 7200
-                ? seconds / 60 + " min" + (seconds % 60 == 0 ? "" : " " + seconds % 60 + " s")
-                : seconds / 3600 + " h " + seconds % 3600 / 60 + " min";
+        return time.toMillis() < 9_950 ? Durations.describeInSeconds(time) : Durations.describe(time);
     }
 
     /** Formats an axis label, such as {@code 25 s} or {@code 1:30}. */

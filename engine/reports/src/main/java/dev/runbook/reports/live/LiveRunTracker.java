@@ -3,6 +3,7 @@ package dev.runbook.reports.live;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.SecretMasker;
+import dev.runbook.api.step.Durations;
 import dev.runbook.formats.text.MessageShortener;
 import dev.runbook.reports.DowntimeForecast;
 import dev.runbook.reports.DowntimeTracker;
@@ -236,10 +237,10 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
     }
 
     private String formatDowntime(Duration downtime) {
-        return outage.orElseThrow().service() + " downtime: " + ProgressMessage.formatDuration(downtime)
+        return outage.orElseThrow().service() + " downtime: " + Durations.describe(downtime)
                 + outageForecast
                         .filter(_ -> !rollingBack)
-                        .map(forecast -> " (estimated: " + ProgressMessage.formatDuration(forecast.length()) + ")")
+                        .map(forecast -> " (estimated: " + Durations.describe(forecast.length()) + ")")
                         .orElse("");
     }
 

@@ -1,6 +1,7 @@
 package dev.runbook.reports.live;
 
 import dev.runbook.api.model.ByteSizeFormatter;
+import dev.runbook.api.step.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -57,7 +58,9 @@ public record ProgressMessage(
         private String formatRemainingTime() {
             long rate = bytesPerSecond.orElse(0);
             long rest = total.orElse(bytes) - bytes;
-            return rate == 0 || rest <= 0 ? "" : ", " + formatDuration(Duration.ofSeconds(1 + rest / rate)) + " left";
+            return rate == 0 || rest <= 0
+                    ? ""
+                    : ", " + Durations.describe(Duration.ofSeconds(1 + rest / rate)) + " left";
         }
     }
 
@@ -70,8 +73,8 @@ public record ProgressMessage(
     String formatTime() {
         var text = new StringBuilder();
         if (elapsed.compareTo(Duration.ofSeconds(1)) >= 0) {
-            text.append(", ").append(formatDuration(elapsed));
-            deadline.ifPresent(limit -> text.append(" of at most ").append(formatDuration(limit)));
+            text.append(", ").append(Durations.describe(elapsed));
+            deadline.ifPresent(limit -> text.append(" of at most ").append(Durations.describe(limit)));
         }
         if (nearDeadline && deadline.isPresent()) {
             text.append(formatTimeUntilFailure(deadline.get()));
@@ -84,7 +87,7 @@ public record ProgressMessage(
         // Do not let the countdown reach zero, because the host reports the timeout only after a short delay.
         return remaining.compareTo(Duration.ofMillis(500)) < 0
                 ? ", about to time out"
-                : ", times out in " + formatDuration(remaining);
+                : ", times out in " + Durations.describe(remaining);
     }
 
     /** Formats the elapsed or remaining time of an operation in a short form for narrow terminals. */
@@ -92,7 +95,7 @@ public record ProgressMessage(
         if (nearDeadline && deadline.isPresent()) {
             return formatTimeUntilFailure(deadline.get());
         }
-        return elapsed.compareTo(Duration.ofSeconds(1)) < 0 ? "" : ", " + formatDuration(elapsed);
+        return elapsed.compareTo(Duration.ofSeconds(1)) < 0 ? "" : ", " + Durations.describe(elapsed);
     }
 
     /**
@@ -109,18 +112,5 @@ public record ProgressMessage(
     public String toLogLine() {
         return "        " + host.map(name -> name + ": ").orElse("") + formatDescription() + formatTime()
                 + formatDetails();
-    }
-
-    /** Formats a duration rounded to whole seconds, such as {@code 4 s}, {@code 2 min} or {@code 1 min 30 s}. */
-    static String formatDuration(Duration time) {
-        long seconds = Math.max(0, Math.round(time.toMillis() / 1000.0));
-        long minutes = seconds / 60;
-        if (minutes == 0) {
-            return seconds + " s";
-        }
-        if (minutes < 60) {
-            return minutes + " min" + (seconds % 60 == 0 ? "" : " " + seconds % 60 + " s");
-        }
-        return minutes / 60 + " h" + (minutes % 60 == 0 ? "" : " " + minutes % 60 + " min");
     }
 }

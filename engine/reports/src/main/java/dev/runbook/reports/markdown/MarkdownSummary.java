@@ -2,6 +2,7 @@ package dev.runbook.reports.markdown;
 
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.Durations;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.formats.text.ProblemFormatter;
 import dev.runbook.reports.CliCommandResults;
@@ -16,11 +17,9 @@ import dev.runbook.runtime.plan.UnifiedDiff;
 import dev.runbook.runtime.text.ControlCharacterEscaper;
 import dev.runbook.runtime.text.PlanFormatter;
 import dev.runbook.simulator.prove.SimulationResults;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.stream.Collectors;
@@ -45,7 +44,7 @@ public final class MarkdownSummary {
         appendLine("## runbook " + findings.command() + ": "
                 + escapeMarkdown(findings.plan().map(Plan::runbook).orElse(findings.subject())));
         appendLine("");
-        appendLine("**" + describeResult() + "** · " + formatSeconds(findings.duration())
+        appendLine("**" + describeResult() + "** · " + Durations.describeInSeconds(findings.duration())
                 + findings.plan()
                         .map(plan -> " · run `" + plan.run().id() + "` · "
                                 + CountFormatter.format(plan.hosts().size(), "host"))
@@ -178,7 +177,10 @@ public final class MarkdownSummary {
             case NOT_REACHED -> "not reached";
             case PARTIAL -> "interrupted";
             case FAILED -> "**failed**";
-            case DONE -> hostResult.actions() == 0 ? "nothing to do" : "ok " + formatSeconds(hostResult.duration());
+            case DONE ->
+                hostResult.actions() == 0
+                        ? "nothing to do"
+                        : "ok " + Durations.describeInSeconds(hostResult.duration());
         };
         var rollback = hostResult.failedUndo().isPresent()
                 ? ", **not undone**"
@@ -245,9 +247,5 @@ public final class MarkdownSummary {
     /** Escapes Markdown syntax in text for a table cell or a heading. */
     private static String escapeMarkdown(String text) {
         return text.replaceAll("[\\\\`*_\\[\\]<>|~#]", "\\\\$0").replaceAll("\\s+", " ");
-    }
-
-    private static String formatSeconds(Duration duration) {
-        return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
     }
 }

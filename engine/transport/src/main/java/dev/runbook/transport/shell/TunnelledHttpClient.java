@@ -9,10 +9,12 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,17 +127,22 @@ public final class TunnelledHttpClient implements AutoCloseable {
         var context = SSLContext.getInstance("TLS");
         context.init(
                 identity.isPresent() ? new KeyManager[] {identity.get()} : null,
-                caCertificates.isPresent() ? createTrustManagers(caCertificates.get()) : null,
+                caCertificates.isPresent() ? createTrustManagers(parseCertificates(caCertificates.get())) : null,
                 null);
         return context;
     }
 
-    private static TrustManager[] createTrustManagers(String caCertificates)
+    private static Collection<? extends Certificate> parseCertificates(String pem) throws CertificateException {
+        return CertificateFactory.getInstance("X.509")
+                .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    /** Creates trust managers that trust only the given CAs. */
+    public static TrustManager[] createTrustManagers(Collection<? extends Certificate> authorities)
             throws IOException, GeneralSecurityException {
         var store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
-        var bytes = new ByteArrayInputStream(caCertificates.getBytes(StandardCharsets.US_ASCII));
-        for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(bytes)) {
+        for (var certificate : authorities) {
             store.setCertificateEntry("authority-" + store.size(), certificate);
         }
         var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

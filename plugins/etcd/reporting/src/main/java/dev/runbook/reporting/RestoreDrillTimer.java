@@ -2,6 +2,7 @@ package dev.runbook.reporting;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.step.Durations;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
 import dev.runbook.runtime.journal.RunEvent;
 import java.time.Duration;
@@ -40,15 +41,9 @@ final class RestoreDrillTimer {
                         Duration.between(drill.startedAt(), drill.verifiedAt()).toMillis() / 1e3)
                 + drill.newestObjectTime()
                         .filter(newestObjectTime -> !newestObjectTime.isAfter(drill.startedAt()))
-                        .map(newestObjectTime ->
-                                "; the data is " + formatAge(Duration.between(newestObjectTime, drill.startedAt()))
-                                        + " old, based on the newest object (" + newestObjectTime + ")")
+                        .map(newestObjectTime -> "; the data is "
+                                + Durations.describe(Duration.between(newestObjectTime, drill.startedAt()))
+                                + " old, based on the newest object (" + newestObjectTime + ")")
                         .orElse("");
-    }
-
-    private static String formatAge(Duration age) {
-        return age.toHours() >= 48
-                ? age.toDays() + " days"
-                : age.toMinutes() >= 120 ? age.toHours() + " h" : age.toMinutes() + " min";
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.simulation;
 
+import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.etcd.config.DownwardApiFields;
 import dev.runbook.etcd.config.EnvironmentFile;
 import dev.runbook.etcd.config.EtcdConfigFile;
@@ -9,9 +10,7 @@ import dev.runbook.etcd.config.StaticPodManifest;
 import dev.runbook.etcd.config.SystemdUnit;
 import dev.runbook.etcd.config.startup.EtcdFlags;
 import dev.runbook.etcd.config.startup.EtcdVersion;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -41,7 +40,7 @@ public sealed interface MemberStartOutcome {
         try {
             var fields = new DownwardApiFields(Optional.of(node), Optional.of("127.0.0.1"));
             var pod = StaticPodManifest.parse(manifest, fields);
-            return fromConfig(MemberConfig.fromManifest("etcd.yaml", pod), EtcdVersion.fromImage(pod.image()));
+            return fromConfig(MemberConfig.fromManifest(pod), EtcdVersion.fromImage(pod.image()));
         } catch (MemberConfigException e) {
             return new StartupFailure(String.valueOf(e.getMessage()));
         }
@@ -90,8 +89,6 @@ public sealed interface MemberStartOutcome {
 
     /** Formats properties the way {@code systemctl show} prints them. */
     static String formatProperties(Map<String, String> properties) {
-        List<String> lines = new ArrayList<>();
-        properties.forEach((name, value) -> value.lines().forEach(line -> lines.add(name + "=" + line)));
-        return String.join("\n", lines);
+        return new SystemdUnitFacts("", properties, false).formatProperties();
     }
 }

@@ -7,10 +7,8 @@ import dev.runbook.controlplane.model.HostInstallationType;
 import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.controlplane.staticpod.StaticPod;
 import dev.runbook.etcd.client.KeyPairValidator;
-import java.io.ByteArrayInputStream;
+import dev.runbook.etcd.client.PemCertificates;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -152,14 +150,10 @@ public final class BackupCompletenessCheck {
         var embedded = EMBEDDED_CERTIFICATE.matcher(text);
         try {
             var pem = embedded.find()
-                    ? Base64.getDecoder().decode(embedded.group(1))
-                    : text.substring(Math.max(0, text.indexOf("-----BEGIN CERTIFICATE-----")))
-                            .getBytes(StandardCharsets.US_ASCII);
-            return new String(pem, StandardCharsets.US_ASCII).startsWith("-----BEGIN CERTIFICATE-----")
-                    ? Optional.of((X509Certificate)
-                            CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem)))
-                    : Optional.empty();
-        } catch (CertificateException | IllegalArgumentException unreadable) {
+                    ? new String(Base64.getDecoder().decode(embedded.group(1)), StandardCharsets.US_ASCII)
+                    : text;
+            return PemCertificates.parseValid(pem).certificates().stream().findFirst();
+        } catch (IllegalArgumentException notBase64) {
             // Ignore an unreadable certificate here. The check of its private key reports the error.
             return Optional.empty();
         }

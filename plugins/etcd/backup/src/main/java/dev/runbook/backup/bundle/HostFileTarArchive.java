@@ -6,10 +6,10 @@ import dev.runbook.api.model.HostQueryResult.FileType;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.StreamDigest;
+import dev.runbook.etcd.client.PemCertificates;
 import dev.runbook.formats.json.JsonErrorFormatter;
 import dev.runbook.formats.json.JsonRecordMapper;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -344,14 +343,12 @@ public final class HostFileTarArchive {
     private static Set<ByteBuffer> readPublicKeys(HostFileTarArchive archive, String path) {
         var content = archive.readFileBytes(path).orElse(new byte[0]);
         try {
-            return CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(content))
-                    .stream()
+            return PemCertificates.parse(new String(content, StandardCharsets.US_ASCII)).certificates().stream()
                     .map(certificate ->
                             ByteBuffer.wrap(certificate.getPublicKey().getEncoded()))
                     .collect(Collectors.toSet());
         } catch (CertificateException notCertificates) {
-            return Set.of(ByteBuffer.wrap(content));
+            return content.length == 0 ? Set.of() : Set.of(ByteBuffer.wrap(content));
         }
     }
 

@@ -6,13 +6,9 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.facts.CertificateFacts;
 import dev.runbook.controlplane.facts.MemberFacts;
+import dev.runbook.etcd.client.PemCertificates;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
-import java.io.ByteArrayInputStream;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.CertificateParsingException;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,35 +50,20 @@ public record CertificateFactCollector(CachingHostQueryClient host, List<Problem
         var certificates = new ArrayList<CertificateFacts>();
         for (var path : paths) {
             host.getResult(CachingHostQueryClient.buildTextQuery(path), HostQueryResult.TextResult.class)
+                    .filter(text -> !text.text().isEmpty())
                     .ifPresent(text -> parseCertificates(path, text.text()).forEach(certificates::add));
         }
         return certificates;
     }
 
-    /** Returns the certificate's DNS names and IP addresses, which are types 2 and 7 of GeneralName in RFC 5280. */
-    public static Optional<List<String>> readSubjectAlternativeNames(X509Certificate certificate) {
-        try {
-            return Optional.ofNullable(certificate.getSubjectAlternativeNames())
-                    .map(names -> names.stream()
-                            .filter(name ->
-                                    name.getFirst().equals(2) || name.getFirst().equals(7))
-                            .map(name -> String.valueOf(name.get(1)))
-                            .toList());
-        } catch (CertificateParsingException unreadable) {
-            return Optional.empty();
-        }
-    }
-
     private Stream<CertificateFacts> parseCertificates(String path, String pem) {
         try {
-            var bytes = new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII));
-            return CertificateFactory.getInstance("X.509").generateCertificates(bytes).stream()
-                    .map(X509Certificate.class::cast)
+            return PemCertificates.parse(pem).certificates().stream()
                     .map(certificate -> new CertificateFacts(
                             path,
                             certificate.getSubjectX500Principal().getName(),
                             certificate.getNotAfter().toInstant(),
-                            readSubjectAlternativeNames(certificate)));
+                            PemCertificates.findNames(certificate)));
         } catch (CertificateException e) {
             problems.add(Problem.onHost(
                     host.node().name(),

@@ -13,15 +13,14 @@ import dev.runbook.controlplane.staticpod.FilePathFlags;
 import dev.runbook.controlplane.staticpod.PodPrerequisiteFinder;
 import dev.runbook.controlplane.staticpod.PrerequisiteCollector;
 import dev.runbook.controlplane.staticpod.StaticPod;
+import dev.runbook.etcd.client.PemCertificates;
 import dev.runbook.etcd.config.MemberConfig;
 import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.StaticPodManifest;
 import dev.runbook.etcd.identity.PeerUrl;
 import dev.runbook.etcd.postrestore.ControlPlaneObjectRewriter;
-import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,8 +93,7 @@ final class ControlPlaneConfigTemplate {
         if (findApiServerFlag("advertise-address").isEmpty()) {
             throw new MemberConfigException("cannot read the flags of the API server");
         }
-        member = MemberConfig.fromManifest(
-                getManifestPath("etcd"), StaticPodManifest.parse(getFileText(getManifestPath("etcd"))));
+        member = MemberConfig.fromManifest(StaticPodManifest.parse(getFileText(getManifestPath("etcd"))));
         read(
                 source,
                 needs.requirements().stream()
@@ -284,9 +282,7 @@ final class ControlPlaneConfigTemplate {
     X509Certificate parseCertificate(String name) throws MemberConfigException {
         var path = KubeadmFiles.PKI + "/" + name;
         try {
-            return (X509Certificate) CertificateFactory.getInstance("X.509")
-                    .generateCertificate(
-                            new ByteArrayInputStream(getFileText(path).getBytes(StandardCharsets.US_ASCII)));
+            return PemCertificates.parse(getFileText(path)).first();
         } catch (CertificateException e) {
             throw new MemberConfigException(path + " is not a valid certificate: " + e.getMessage());
         }

@@ -1,7 +1,6 @@
 package dev.runbook.cluster.facts;
 
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
-import dev.runbook.etcd.config.EtcdConfigSource;
 import dev.runbook.etcd.config.MemberConfig;
 import dev.runbook.etcd.config.MemberConfig.ClientTls;
 import java.util.ArrayList;
@@ -71,7 +70,7 @@ final class MemberEndpointResolver {
         identities.add(configured.identity().map(MemberEndpointResolver::toClientCertificate));
         // Try the certificates from the client and peer flags only if etcd runs under systemd. In a pod, those paths
         // refer to the container's file system.
-        if (configured.identity().isPresent() && config.source() instanceof EtcdConfigSource.SystemdService) {
+        if (configured.identity().isPresent() && !config.isStaticPod()) {
             Stream.of("client", "peer")
                     .flatMap(flagPrefix -> toClientCertificate(config, flagPrefix))
                     .forEach(identities::add);

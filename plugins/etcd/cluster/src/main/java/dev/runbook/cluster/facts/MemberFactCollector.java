@@ -83,7 +83,7 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
             throws MemberConfigException, NodeUnreachableException {
         var config = manifest.text().contains("fieldRef")
                 ? parseManifestWithDownwardApi(manifest, units)
-                : MemberConfig.fromManifest(manifest.path(), StaticPodManifest.parse(manifest.text()));
+                : MemberConfig.fromManifest(StaticPodManifest.parse(manifest.text()));
         return new DiscoveredMemberConfig(config, new MemberConfigSource.StaticPodSource(manifest));
     }
 
@@ -92,17 +92,15 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
             throws MemberConfigException, NodeUnreachableException {
         var fields = PodFieldResolver.resolveNodeNameAndAddress(host, units);
         try {
-            return MemberConfig.fromManifest(manifest.path(), StaticPodManifest.parse(manifest.text(), fields));
+            return MemberConfig.fromManifest(StaticPodManifest.parse(manifest.text(), fields));
         } catch (MemberConfigException e) {
             if (fields.address().isPresent()) {
                 throw e;
             }
             // The Kubernetes node's IP address is unknown. If the etcd member also listens on a loopback address, query
             // the member there and take the IP address from its peer URL.
-            var assumed = MemberConfig.fromManifest(
-                    manifest.path(),
-                    StaticPodManifest.parse(
-                            manifest.text(), new DownwardApiFields(fields.nodeName(), Optional.of(PLACEHOLDER))));
+            var assumed = MemberConfig.fromManifest(StaticPodManifest.parse(
+                    manifest.text(), new DownwardApiFields(fields.nodeName(), Optional.of(PLACEHOLDER))));
             var candidates = MemberEndpointResolver.of(assumed).stream()
                     .filter(known -> !known.host().equals(PLACEHOLDER))
                     .toList();
@@ -116,7 +114,6 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
                 throw e;
             }
             return MemberConfig.fromManifest(
-                    manifest.path(),
                     StaticPodManifest.parse(manifest.text(), new DownwardApiFields(fields.nodeName(), address)));
         }
     }

@@ -20,6 +20,7 @@ import dev.runbook.controlplane.step.BackupResolver;
 import dev.runbook.controlplane.step.ClusterFactRequest.NewHostConfigRequest;
 import dev.runbook.controlplane.step.SnapshotReader;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.client.PemCertificates;
 import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.identity.PeerUrl;
 import dev.runbook.etcd.postrestore.ControlPlaneObjectRewriter;
@@ -27,17 +28,15 @@ import dev.runbook.etcd.store.MvccKeyValue;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
+import dev.runbook.transport.shell.TunnelledHttpClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -52,7 +51,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 
 /** Determines the files and settings for new control-plane hosts from a backup or a running control-plane host. */
 public final class NewControlPlaneFactCollector {
@@ -465,15 +463,8 @@ public final class NewControlPlaneFactCollector {
 
     private static SSLContext createSslContext(List<X509Certificate> caCertificates) {
         try {
-            var store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (var ca : caCertificates) {
-                store.setCertificateEntry("authority" + store.size(), ca);
-            }
-            var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
             var context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
+            context.init(null, TunnelledHttpClient.createTrustManagers(caCertificates), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("TLS is not available in this JDK", e);
@@ -481,16 +472,7 @@ public final class NewControlPlaneFactCollector {
     }
 
     private static boolean isSignedByCa(String base64, List<X509Certificate> caCertificates) {
-        return caCertificates.stream().anyMatch(ca -> {
-            try {
-                CertificateFactory.getInstance("X.509")
-                        .generateCertificate(
-                                new ByteArrayInputStream(Base64.getDecoder().decode(base64)))
-                        .verify(ca.getPublicKey());
-                return true;
-            } catch (GeneralSecurityException | IllegalArgumentException invalidOrUntrusted) {
-                return false;
-            }
-        });
+        return new PemCertificates(PemCertificates.tryDecode(base64).stream().toList())
+                .isTrustedBy(new PemCertificates(caCertificates));
     }
 }

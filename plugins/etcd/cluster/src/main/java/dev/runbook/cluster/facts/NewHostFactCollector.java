@@ -21,6 +21,7 @@ import dev.runbook.controlplane.facts.NewControlPlaneFacts;
 import dev.runbook.controlplane.facts.NewControlPlaneHost;
 import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.controlplane.model.StartupRequirement;
+import dev.runbook.etcd.client.PemCertificates;
 import dev.runbook.etcd.config.MemberConfig;
 import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.StaticPodManifest;
@@ -203,9 +204,7 @@ final class NewHostFactCollector {
     private static List<String> findSubjectAlternativeNamesToKeep(
             ControlPlaneConfigTemplate template, String certificate, Set<String> obsoleteNames)
             throws MemberConfigException {
-        return CertificateFactCollector.readSubjectAlternativeNames(template.parseCertificate(certificate))
-                .orElse(List.of())
-                .stream()
+        return PemCertificates.findNames(template.parseCertificate(certificate)).orElse(List.of()).stream()
                 .filter(each -> !obsoleteNames.contains(each))
                 .toList();
     }
@@ -402,7 +401,7 @@ final class NewHostFactCollector {
     }
 
     private MemberFacts predictMemberFacts(FileFacts manifest) throws MemberConfigException, NodeUnreachableException {
-        var config = MemberConfig.fromManifest(manifest.path(), StaticPodManifest.parse(manifest.text()));
+        var config = MemberConfig.fromManifest(StaticPodManifest.parse(manifest.text()));
         var collector = new DataDirectoryFactCollector(host);
         var data = collector.collect(config.dataDir(), "member", config.dataDir() + "/member/wal");
         if (data.memberPresent()) {

@@ -63,34 +63,27 @@ final class PodFieldResolver {
             throws NodeUnreachableException {
         var text = new StringBuilder();
         var paths = new ArrayList<>(List.of(KUBEADM_FLAGS));
-        if (kubelet.isPresent()) {
-            try {
-                var unit = SystemdUnit.parseSystemctlShowOutput(kubelet.get().formatProperties());
-                text.append(unit.formatCommand()).append('\n');
-                unit.environment().values().forEach(value -> text.append(value).append('\n'));
-                unit.environmentFiles().forEach(file -> paths.add(file.path()));
-            } catch (MemberConfigException unreadable) {
-                // Ignore a kubelet unit that cannot be parsed. The kubelet flags are still read from kubeadm-flags.env.
-            }
-        }
+        // Without a readable unit, the flags are still read from kubeadm-flags.env.
+        kubelet.flatMap(facts -> SystemdUnit.tryParseSystemctlShowOutput(facts.formatProperties()))
+                .ifPresent(unit -> {
+                    text.append(unit.formatCommand()).append('\n');
+                    unit.environment()
+                            .values()
+                            .forEach(value -> text.append(value).append('\n'));
+                    unit.environmentFiles().forEach(file -> paths.add(file.path()));
+                });
         host.query(paths.stream()
                 .distinct()
                 .map(CachingHostQueryClient::buildTextQuery)
                 .toList());
         for (var path : paths) {
             host.getResult(CachingHostQueryClient.buildTextQuery(path), HostQueryResult.TextResult.class)
-                    .ifPresent(file ->
-                            text.append(parseEnvironmentValues(file.text())).append('\n'));
+                    .ifPresent(file -> EnvironmentFile.parseLeniently(file.text())
+                            .values()
+                            .values()
+                            .forEach(value -> text.append(value).append('\n')));
         }
         return text.toString();
-    }
-
-    private static String parseEnvironmentValues(String text) {
-        try {
-            return String.join("\n", EnvironmentFile.parse(text).values().values());
-        } catch (MemberConfigException unreadable) {
-            return text;
-        }
     }
 
     /** Returns the value of the last occurrence of a flag, which is the one that takes effect. */

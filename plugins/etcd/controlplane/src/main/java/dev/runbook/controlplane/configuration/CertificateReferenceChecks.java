@@ -4,6 +4,7 @@ import dev.runbook.controlplane.configuration.ComponentConfiguration.Content;
 import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
 import dev.runbook.controlplane.staticpod.FilePathFlags;
 import dev.runbook.etcd.client.KeyPairValidator;
+import dev.runbook.etcd.client.PemCertificates;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -59,13 +60,11 @@ record CertificateReferenceChecks(ComponentConfiguration configuration, Instant 
     }
 
     private static PemCertificates parse(Content content) {
-        return PemCertificates.parse(content.text().reveal());
+        return PemCertificates.parseValid(content.text().reveal());
     }
 
     private void checkKey(Content certificate, Content key) {
-        PemCertificates.findFirstBlock(certificate.text().reveal())
-                .flatMap(
-                        block -> KeyPairValidator.findMismatch(block, key.text().reveal()))
+        KeyPairValidator.findMismatch(certificate.text().reveal(), key.text().reveal())
                 .ifPresent(reason -> rejectPair(
                         certificate, key, Certainty.CERTAIN, "cannot be used with " + key.describe() + ": " + reason));
     }
@@ -92,9 +91,15 @@ record CertificateReferenceChecks(ComponentConfiguration configuration, Instant 
                 .filter(endpoint -> !endpoint.isWildcard() && !endpoint.scheme().equals("http"))
                 .map(NetworkEndpoint::host)
                 .toList();
-        if (!hosts.isEmpty() && hosts.stream().noneMatch(chain::isValidFor)) {
+        if (!hosts.isEmpty() && hosts.stream().noneMatch(host -> isValidFor(chain, host))) {
             reject(certificate, Certainty.LIKELY, "is not valid for " + hosts.getFirst() + " (" + role.address() + ")");
         }
+    }
+
+    private static boolean isValidFor(PemCertificates chain, String host) {
+        return PemCertificates.findNames(chain.first()).orElse(List.of()).stream()
+                .anyMatch(name -> NetworkEndpoint.isSameHost(name, host)
+                        || name.equalsIgnoreCase(host.replaceFirst("^[^.]+", "*")));
     }
 
     private void reject(Content certificate, Certainty certainty, String objection) {

@@ -2,6 +2,7 @@ package dev.runbook.controlplane.configuration;
 
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
+import dev.runbook.etcd.config.KubernetesYaml;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,8 +17,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import tools.jackson.core.JacksonException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import tools.jackson.databind.JsonNode;
 
 /** The settings of one component on one host, and the faults that were found in them. Readers and checks add to it. */
@@ -177,12 +177,10 @@ public final class ComponentConfiguration {
                     Certainty.CERTAIN,
                     file + (text.isBlank() ? " is empty" : " does not contain a YAML mapping"),
                     "restore " + file);
-        } catch (JacksonException e) {
-            var line = e.getCause() instanceof MarkedYamlEngineException marked
-                    ? marked.getProblemMark()
-                            .map(mark -> " near line " + (mark.getLine() + 1))
-                            .orElse("")
-                    : "";
+        } catch (YamlEngineException e) {
+            var line = KubernetesYaml.findLine(e)
+                    .map(number -> " near line " + number)
+                    .orElse("");
             addFault(
                     setting,
                     file,

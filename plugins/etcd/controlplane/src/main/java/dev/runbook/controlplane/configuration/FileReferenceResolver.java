@@ -2,23 +2,23 @@ package dev.runbook.controlplane.configuration;
 
 import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
 import dev.runbook.controlplane.staticpod.FilePathFlags;
-import dev.runbook.controlplane.staticpod.StaticPodYamlParser;
+import dev.runbook.etcd.client.PemCertificates;
+import dev.runbook.etcd.config.ContainerMounts;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Follows the paths in a component's settings to the files on the host, and adds what the files contain as settings.
  *
  * @param mounts the mounts of the component's container, or empty if the component runs directly on the host
  */
-record FileReferenceResolver(ComponentConfiguration configuration, Optional<List<VolumeMount>> mounts) {
+record FileReferenceResolver(ComponentConfiguration configuration, Optional<ContainerMounts> mounts) {
     private static final Pattern FILE_FIELD =
             Pattern.compile(".*clientCAFile|tlsCertFile|tlsPrivateKeyFile|clientConnection\\.kubeconfig");
     private static final Pattern CERTIFICATE_SETTING =
@@ -32,9 +32,6 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<List
 
     /** The only directory in the official images that has files for a flag to name. */
     private static final String IMAGE_CERTIFICATES = "/etc/ssl/certs/";
-
-    /** A volume in a container. {@code hostPath} is empty if the volume's location on the host is unknown. */
-    record VolumeMount(String volume, String path, Optional<String> hostPath, boolean readOnly) {}
 
     void resolveAll() {
         for (var setting : configuration.settings()) {
@@ -60,14 +57,8 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<List
                 .ifPresent(setting -> checkExists(setting, Certainty.POSSIBLE));
     }
 
-    private static Path toPath(String text) {
-        return Path.of(text.replace('\0', '?')).normalize();
-    }
-
-    private Optional<VolumeMount> findMount(String path) {
-        return mounts.orElse(List.of()).stream()
-                .filter(mount -> toPath(path).startsWith(toPath(mount.path())))
-                .max(Comparator.comparingInt(mount -> toPath(mount.path()).getNameCount()));
+    private Optional<ContainerMounts.Mount> findMount(String path) {
+        return mounts.flatMap(found -> found.findMount(path));
     }
 
     private void checkExists(ComponentSetting setting, Certainty certainty) {
@@ -82,7 +73,7 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<List
 
     private void checkOutput(ComponentSetting setting, boolean mustPersist) {
         var mount = findMount(setting.value());
-        if (mount.filter(VolumeMount::readOnly).isPresent()) {
+        if (mount.filter(ContainerMounts.Mount::readOnly).isPresent()) {
             configuration.reject(
                     setting,
                     Certainty.CERTAIN,
@@ -113,10 +104,8 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<List
                     if (mounts.isEmpty()) {
                         readInput(setting, setting.value(), "that file");
                     } else if (mount.isPresent()) {
-                        var relative = toPath(mount.get().path()).relativize(toPath(setting.value()));
-                        mount.get()
-                                .hostPath()
-                                .map(base -> toPath(base).resolve(relative).toString())
+                        mounts.get()
+                                .toHostPath(setting.value())
                                 .ifPresent(path -> readInput(
                                         setting,
                                         path,
@@ -184,7 +173,7 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<List
     }
 
     private void addCertificates(String name, String path, String text) {
-        var chain = PemCertificates.parse(text);
+        var chain = PemCertificates.parseValid(text);
         if (chain.certificates().isEmpty()) {
             // Go and Java do not accept exactly the same certificates.
             configuration.addFault(
@@ -196,7 +185,11 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<List
         } else {
             configuration.add(new ComponentSetting("the content of " + name, chain.describe(), path, name, false));
             configuration.add(new ComponentSetting(
-                    "the list of names in " + name, String.join(",", chain.listNames()), path, name, false));
+                    "the list of names in " + name,
+                    String.join(",", PemCertificates.findNames(chain.first()).orElse(List.of())),
+                    path,
+                    name,
+                    false));
         }
     }
 
@@ -226,7 +219,7 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<List
                 .filter(entry -> entry.path("name").equals(name))
                 .map(entry -> entry.path(kind))
                 .findFirst()
-                .orElseGet(StaticPodYamlParser.MAPPER::missingNode);
+                .orElseGet(MissingNode::getInstance);
     }
 
     private void addCredential(String parent, String path, JsonNode entry, String field) {

@@ -2,7 +2,7 @@ package dev.runbook.controlplane.configuration;
 
 import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.controlplane.staticpod.StaticPodYamlParser;
+import dev.runbook.etcd.config.KubernetesYaml;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ public final class HostResources {
 
     /** Parses YAML, once for all the times that a configuration is read. */
     JsonNode parseYaml(String text) {
-        return documents.computeIfAbsent(text, StaticPodYamlParser.MAPPER::readTree);
+        return documents.computeIfAbsent(text, KubernetesYaml::readTree);
     }
 
     Map<String, Instant> modificationTimes() {

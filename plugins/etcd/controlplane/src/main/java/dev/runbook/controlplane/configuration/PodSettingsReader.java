@@ -1,6 +1,7 @@
 package dev.runbook.controlplane.configuration;
 
 import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
+import dev.runbook.etcd.config.ContainerMounts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,11 +36,8 @@ record PodSettingsReader(ComponentConfiguration configuration, String file, Json
         for (var field : List.of("name", "namespace")) {
             configuration.addFields("metadata." + field, pod.path("metadata").path(field), file, "");
         }
-        var mounts = container
-                .path("volumeMounts")
-                .valueStream()
-                .map(this::readMount)
-                .toList();
+        var mounts = ContainerMounts.read(spec, container);
+        mounts.mounts().forEach(mount -> checkVolume(mount.volume(), mounts));
         new FileReferenceResolver(configuration, Optional.of(mounts)).resolveAll();
     }
 
@@ -55,9 +53,8 @@ record PodSettingsReader(ComponentConfiguration configuration, String file, Json
                 .forEach(field -> configuration.addFields(field.getKey(), field.getValue(), file, ""));
     }
 
-    private FileReferenceResolver.VolumeMount readMount(JsonNode mount) {
-        var name = mount.path("name").asString("");
-        if (findNamed(pod.path("spec").path("volumes"), name).isEmpty()) {
+    private void checkVolume(String name, ContainerMounts mounts) {
+        if (!mounts.volumeNames().contains(name)) {
             configuration.addFault(
                     "volumeMounts[" + name + "]",
                     file,
@@ -65,16 +62,10 @@ record PodSettingsReader(ComponentConfiguration configuration, String file, Json
                     "volumeMounts refers to the volume " + name + ", but the pod has no such volume",
                     "add the volume, or correct its name");
         }
-        var hostPath = configuration.find("volumes[" + name + "].hostPath.path");
-        hostPath.ifPresent(path -> configuration
-                .findValue("volumes[" + name + "].hostPath.type")
-                .ifPresent(type -> checkType(path, type)));
-        return new FileReferenceResolver.VolumeMount(
-                name,
-                mount.path("mountPath").asString(""),
-                hostPath.filter(_ -> !mount.has("subPathExpr"))
-                        .map(path -> path.value() + "/" + mount.path("subPath").asString("")),
-                mount.path("readOnly").asString("").equals("true"));
+        Optional.ofNullable(mounts.hostVolumes().get(name))
+                .ifPresent(volume -> configuration
+                        .find("volumes[" + name + "].hostPath.path")
+                        .ifPresent(path -> checkType(path, volume.type())));
     }
 
     private void checkType(ComponentSetting path, String type) {

@@ -2,6 +2,7 @@ package dev.runbook.controlplane.configuration;
 
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
+import dev.runbook.etcd.config.SystemdUnit;
 import dev.runbook.etcd.config.startup.EtcdFlags;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -52,11 +53,9 @@ record UnitSettingsReader(ComponentConfiguration configuration, SystemdUnitFacts
                 .forEach(path ->
                         configuration.add("the drop-in " + path.substring(path.lastIndexOf('/') + 1), "present", path));
         Stream.concat(Stream.of(fragment), dropIns.stream()).forEach(path -> texts.put(path, readText(path)));
-        texts.forEach((path, text) -> DIRECTIVE
-                .matcher(text)
-                .results()
-                .filter(line -> !SKIPPED.contains(line.group(1)))
-                .forEach(line -> configuration.add(line.group(1), line.group(2).strip(), path)));
+        texts.forEach((path, text) -> SystemdUnit.listDirectives(text).stream()
+                .filter(directive -> !SKIPPED.contains(directive.name()))
+                .forEach(directive -> configuration.add(directive.name(), directive.value(), path)));
         var state = unit.properties().getOrDefault("LoadState", "loaded");
         if (!state.equals("loaded")) {
             configuration.addFault(
@@ -67,14 +66,17 @@ record UnitSettingsReader(ComponentConfiguration configuration, SystemdUnitFacts
                     state.equals("masked") ? "unmask the unit" : "correct the unit file and its drop-ins");
             return;
         }
-        var command = new UnitCommandLine(unit);
-        command.listEnvironmentFiles().forEach(path -> texts.put(path, readText(path)));
+        var service = SystemdUnit.tryParseSystemctlShowOutput(unit.formatProperties());
+        service.stream()
+                .flatMap(found -> found.environmentFiles().stream())
+                .forEach(file -> texts.put(file.path(), readText(file.path())));
+        var environment = service.map(found -> found.readEnvironment(texts)).orElse(Map.of());
         UnaryOperator<String> findFile = word -> texts.reversed().entrySet().stream()
                 .filter(file -> file.getValue().contains(word))
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(fragment);
-        configuration.addCommandLine(command.expandArguments(texts), findFile);
+        service.ifPresent(found -> configuration.addCommandLine(found.expandCommand(environment), findFile));
         var configFile = configuration.findValue("--config-file");
         new TreeMap<>(effectiveFlags)
                 .forEach((name, value) -> configuration.add(
@@ -83,7 +85,7 @@ record UnitSettingsReader(ComponentConfiguration configuration, SystemdUnitFacts
                         configFile
                                 .or(() -> configuration.find("--" + name).map(ComponentSetting::file))
                                 .orElseGet(() -> findFile.apply(EtcdFlags.toVariableName(name)))));
-        new TreeMap<>(command.buildEnvironment(texts)).forEach((name, value) -> {
+        new TreeMap<>(environment).forEach((name, value) -> {
             boolean becomesFlags =
                     unit.properties().getOrDefault("ExecStart", "").contains(name) || name.startsWith("ETCD");
             if (!becomesFlags) {

@@ -1,11 +1,9 @@
 package dev.runbook.controlplane.staticpod;
 
-import static dev.runbook.controlplane.staticpod.StaticPodYamlParser.getStringOrEmpty;
-
 import dev.runbook.controlplane.model.StartupRequirement;
+import dev.runbook.etcd.config.ContainerMounts;
+import dev.runbook.etcd.config.KubernetesYaml;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +13,6 @@ import tools.jackson.databind.JsonNode;
 public final class PodPrerequisiteFinder {
     private final String component;
     private final JsonNode spec;
-    private final Map<String, String> hostPaths = new LinkedHashMap<>();
 
     private PodPrerequisiteFinder(String component, JsonNode spec) {
         this.component = component;
@@ -33,30 +30,31 @@ public final class PodPrerequisiteFinder {
             String component,
             String manifest,
             Optional<Map<String, String>> flags) {
-        new PodPrerequisiteFinder(component, StaticPodYamlParser.parseSpec(manifest))
+        new PodPrerequisiteFinder(
+                        component, KubernetesYaml.readTreeOrMissing(manifest).path("spec"))
                 .collectPrerequisites(prerequisites, flags);
     }
 
     private void collectPrerequisites(PrerequisiteCollector prerequisites, Optional<Map<String, String>> flags) {
-        for (var volume : spec.path("volumes")) {
-            var path = getStringOrEmpty(volume.path("hostPath").path("path"));
-            if (path.startsWith("/")) {
-                hostPaths.put(getStringOrEmpty(volume.path("name")), path);
-                toRequiredFileType(getStringOrEmpty(volume.path("hostPath").path("type")))
-                        .ifPresent(kind -> prerequisites.addPath(component, kind, path, Optional.empty()));
-            }
+        for (var volume : ContainerMounts.read(spec, spec.path("containers").path(0))
+                .hostVolumes()
+                .values()) {
+            toRequiredFileType(volume.type())
+                    .filter(_ -> volume.path().startsWith("/"))
+                    .ifPresent(kind -> prerequisites.addPath(component, kind, volume.path(), Optional.empty()));
         }
         for (var container : spec.path("initContainers")) {
             addImage(prerequisites, container);
         }
         for (var container : spec.path("containers")) {
             addImage(prerequisites, container);
-            boolean own = getStringOrEmpty(container.path("name")).equals(component)
+            boolean own = container.path("name").asString("").equals(component)
                     || spec.path("containers").size() == 1;
             var used = own && flags.isPresent()
                     ? toFlagList(flags.get())
                     : FilePathFlags.parseCommandLineFlags(readCommandLine(container));
-            prerequisites.addFilesFromFlags(component, used, Optional.empty(), path -> toHostPath(container, path));
+            prerequisites.addFilesFromFlags(
+                    component, used, Optional.empty(), ContainerMounts.read(spec, container)::toHostPath);
         }
     }
 
@@ -67,10 +65,12 @@ public final class PodPrerequisiteFinder {
     }
 
     private void addImage(PrerequisiteCollector prerequisites, JsonNode container) {
-        var name = getStringOrEmpty(container.path("image"));
+        var name = container.path("image").asString("");
         if (!name.isEmpty()) {
             prerequisites.addRequirement(new StartupRequirement.RequiredImage(
-                    component, name, isAlwaysPulled(name, getStringOrEmpty(container.path("imagePullPolicy")))));
+                    component,
+                    name,
+                    isAlwaysPulled(name, container.path("imagePullPolicy").asString(""))));
         }
     }
 
@@ -100,36 +100,8 @@ public final class PodPrerequisiteFinder {
 
     private static List<String> readCommandLine(JsonNode container) {
         var arguments = new ArrayList<String>();
-        container.path("command").forEach(word -> arguments.add(getStringOrEmpty(word)));
-        container.path("args").forEach(word -> arguments.add(getStringOrEmpty(word)));
+        container.path("command").forEach(word -> arguments.add(word.asString("")));
+        container.path("args").forEach(word -> arguments.add(word.asString("")));
         return arguments;
-    }
-
-    /** Maps a container path to a host path. Returns empty if the path is not in a hostPath volume. */
-    private Optional<String> toHostPath(JsonNode container, String path) {
-        var mounts = new ArrayList<JsonNode>();
-        container.path("volumeMounts").forEach(mounts::add);
-        return mounts.stream()
-                .filter(mount -> isWithin(path, readMountPath(mount)))
-                .max(Comparator.comparingInt(mount -> readMountPath(mount).length()))
-                .flatMap(mount -> Optional.ofNullable(hostPaths.get(getStringOrEmpty(mount.path("name"))))
-                        .map(base -> {
-                            var inside = getStringOrEmpty(mount.path("subPath"));
-                            return stripTrailingSlash(base)
-                                    + (inside.isEmpty() ? "" : "/" + inside)
-                                    + path.substring(readMountPath(mount).length());
-                        }));
-    }
-
-    private static String readMountPath(JsonNode mount) {
-        return stripTrailingSlash(getStringOrEmpty(mount.path("mountPath")));
-    }
-
-    private static boolean isWithin(String path, String directory) {
-        return path.equals(directory) || path.startsWith(directory + "/");
-    }
-
-    private static String stripTrailingSlash(String path) {
-        return path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }
 }

@@ -1,8 +1,7 @@
 package dev.runbook.controlplane.staticpod;
 
-import static dev.runbook.controlplane.staticpod.StaticPodYamlParser.getStringOrEmpty;
-
-import java.nio.file.Path;
+import dev.runbook.etcd.config.ContainerMounts;
+import dev.runbook.etcd.config.KubernetesYaml;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.core.JacksonException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -27,24 +26,18 @@ public record StaticPod(String id, Map<String, String> executables) {
 
     /** Parses a manifest. Returns empty if the kubelet would not recognize the manifest as a pod. */
     public static Optional<StaticPod> read(String manifest) {
-        try {
-            var pod = StaticPodYamlParser.MAPPER.readTree(manifest);
-            var name = getStringOrEmpty(pod.path("metadata").path("name"));
-            if (!getStringOrEmpty(pod.path("kind")).equals("Pod") || name.isEmpty()) {
-                return Optional.empty();
-            }
-            var namespace = getStringOrEmpty(pod.path("metadata").path("namespace"));
-            var executables = new LinkedHashMap<String, String>();
-            for (var container : pod.path("spec").path("containers")) {
-                var executable = getStringOrEmpty(container.path("command").path(0));
-                executables.put(
-                        getStringOrEmpty(container.path("name")),
-                        executable.substring(executable.lastIndexOf('/') + 1));
-            }
-            return Optional.of(new StaticPod((namespace.isEmpty() ? "default" : namespace) + "/" + name, executables));
-        } catch (JacksonException noYaml) {
+        var pod = KubernetesYaml.readTreeOrMissing(manifest);
+        var name = pod.path("metadata").path("name").asString("");
+        if (!pod.path("kind").asString("").equals("Pod") || name.isEmpty()) {
             return Optional.empty();
         }
+        var namespace = pod.path("metadata").path("namespace").asString("");
+        var executables = new LinkedHashMap<String, String>();
+        for (var container : pod.path("spec").path("containers")) {
+            var executable = container.path("command").path(0).asString("");
+            executables.put(container.path("name").asString(""), executable.substring(executable.lastIndexOf('/') + 1));
+        }
+        return Optional.of(new StaticPod((namespace.isEmpty() ? "default" : namespace) + "/" + name, executables));
     }
 
     /** A hostPath mount, including its subPath. {@code created} is true if the kubelet creates a missing path. */
@@ -52,21 +45,18 @@ public record StaticPod(String id, Map<String, String> executables) {
 
     /** Returns the hostPath mounts of a manifest, or an empty list if the manifest is not valid YAML. */
     public static List<HostPathMount> readMounts(String manifest) {
-        var spec = StaticPodYamlParser.parseSpec(manifest);
+        var spec = KubernetesYaml.readTreeOrMissing(manifest).path("spec");
         var mounts = new ArrayList<HostPathMount>();
         for (var container : spec.path("containers")) {
-            for (var mount : container.path("volumeMounts")) {
-                for (var volume : spec.path("volumes")) {
-                    var hostPath = volume.path("hostPath");
-                    var path = getStringOrEmpty(hostPath.path("path"));
-                    if (path.startsWith("/") && volume.path("name").equals(mount.path("name"))) {
-                        mounts.add(new HostPathMount(
-                                getStringOrEmpty(container.path("name")),
-                                Path.of(path, getStringOrEmpty(mount.path("subPath")))
-                                        .normalize()
-                                        .toString(),
-                                getStringOrEmpty(hostPath.path("type")).endsWith("OrCreate")));
-                    }
+            var found = ContainerMounts.read(spec, container);
+            for (var mount : found.mounts()) {
+                var volume = found.hostVolumes().get(mount.volume());
+                if (volume != null && volume.path().startsWith("/")) {
+                    // The whole volume may be visible if the mounted part of it is unknown.
+                    mounts.add(new HostPathMount(
+                            container.path("name").asString(""),
+                            mount.hostPath().orElse(volume.path()),
+                            volume.type().endsWith("OrCreate")));
                 }
             }
         }
@@ -75,12 +65,13 @@ public record StaticPod(String id, Map<String, String> executables) {
 
     /** Returns the literal values of an environment variable in all containers of a manifest. */
     public static List<String> readEnvironmentValues(String manifest, String variable) {
-        return StaticPodYamlParser.parseSpec(manifest)
+        return KubernetesYaml.readTreeOrMissing(manifest)
+                .path("spec")
                 .path("containers")
                 .valueStream()
                 .flatMap(container -> container.path("env").valueStream())
-                .filter(entry -> getStringOrEmpty(entry.path("name")).equals(variable))
-                .map(entry -> getStringOrEmpty(entry.path("value")))
+                .filter(entry -> entry.path("name").asString("").equals(variable))
+                .map(entry -> entry.path("value").asString(""))
                 .toList();
     }
 
@@ -102,8 +93,8 @@ public record StaticPod(String id, Map<String, String> executables) {
     public static List<String> summarize(String manifest) {
         JsonNode spec;
         try {
-            spec = StaticPodYamlParser.MAPPER.readTree(manifest).path("spec");
-        } catch (JacksonException e) {
+            spec = KubernetesYaml.readTree(manifest).path("spec");
+        } catch (YamlEngineException e) {
             return List.of("is not valid YAML");
         }
         var lines = new ArrayList<String>();
@@ -112,10 +103,8 @@ public record StaticPod(String id, Map<String, String> executables) {
         if (lines.isEmpty()) {
             return List.of("defines no containers");
         }
-        var hostPaths = spec.path("volumes")
-                .valueStream()
-                .map(volume -> getStringOrEmpty(volume.path("hostPath").path("path")))
-                .filter(path -> !path.isEmpty())
+        var hostPaths = ContainerMounts.read(spec, spec.path("containers").path(0)).hostVolumes().values().stream()
+                .map(ContainerMounts.HostVolume::path)
                 .toList();
         if (!hostPaths.isEmpty()) {
             lines.add("mounts " + String.join(", ", hostPaths));
@@ -128,12 +117,15 @@ public record StaticPod(String id, Map<String, String> executables) {
         var command = Stream.concat(
                         container.path("command").valueStream(),
                         container.path("args").valueStream())
-                .map(word -> getStringOrEmpty(word))
+                .map(word -> word.asString(""))
                 .takeWhile(word -> !word.startsWith("-"))
                 .collect(Collectors.joining(" "));
-        boolean privileged = getStringOrEmpty(container.path("securityContext").path("privileged"))
+        boolean privileged = container
+                .path("securityContext")
+                .path("privileged")
+                .asString("")
                 .equals("true");
         return "runs " + (command.isEmpty() ? "" : "`" + command + "` from ")
-                + getStringOrEmpty(container.path("image")) + (privileged ? " (privileged)" : "");
+                + container.path("image").asString("") + (privileged ? " (privileged)" : "");
     }
 }

@@ -1,12 +1,10 @@
 package dev.runbook.etcd.client;
 
-import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
-import java.security.cert.CertificateFactory;
 import java.security.interfaces.RSAKey;
 import java.util.Optional;
 
@@ -22,20 +20,18 @@ public final class KeyPairValidator {
      * @return a clause that explains why the key cannot be used with the certificate, or empty if they match
      */
     public static Optional<String> findMismatch(String certificate, String key) {
-        PublicKey publicKey;
-        try {
-            var bytes = new ByteArrayInputStream(certificate.getBytes(StandardCharsets.US_ASCII));
-            var found = CertificateFactory.getInstance("X.509").generateCertificates(bytes);
-            if (found.isEmpty()) {
-                return Optional.of("the corresponding certificate file contains no PEM-encoded certificate");
-            }
-            publicKey = found.iterator().next().getPublicKey();
-        } catch (GeneralSecurityException e) {
+        // Go parses only the first certificate.
+        var block = PemCertificates.BLOCK.matcher(certificate);
+        if (!block.find()) {
+            return Optional.of("the corresponding certificate file contains no PEM-encoded certificate");
+        }
+        var first = PemCertificates.tryDecode(block.group(1));
+        if (first.isEmpty()) {
             return Optional.of("the corresponding certificate file cannot be parsed");
         }
         try {
             var privateKey = PemKey.read(key.getBytes(StandardCharsets.US_ASCII));
-            return isMatchingKeyPair(privateKey, publicKey)
+            return isMatchingKeyPair(privateKey, first.get().getPublicKey())
                     ? Optional.empty()
                     : Optional.of("the key does not match the certificate");
         } catch (EtcdClientException e) {

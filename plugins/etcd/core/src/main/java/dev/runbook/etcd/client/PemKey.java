@@ -51,7 +51,7 @@ public final class PemKey {
     }
 
     /** Returns all blocks of a PEM file, ignoring the text around them. */
-    static List<PemObject> readBlocks(byte[] pem) throws IOException {
+    private static List<PemObject> readBlocks(byte[] pem) throws IOException {
         List<PemObject> blocks = new ArrayList<>();
         // PemReader recognizes a block only at the start of a line, so remove indentation and a byte order mark.
         String text = new String(pem, StandardCharsets.UTF_8).replaceAll("(?m)^[ \\t\\x{FEFF}]+", "");

@@ -1,22 +1,16 @@
 package dev.runbook.etcd.client;
 
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 
 /** The certificates and key for a TLS connection, held only in memory. {@link #toString} does not reveal the key. */
 public final class TlsMaterial {
-    /** The OIDs of clientAuth and anyExtendedKeyUsage (RFC 5280, 4.2.1.12). */
-    private static final Set<String> CLIENT_USAGES = Set.of("1.3.6.1.5.5.7.3.2", "2.5.29.37.0");
 
     private final List<X509Certificate> caCertificates;
     private final Optional<ClientIdentity> identity;
@@ -75,41 +69,19 @@ public final class TlsMaterial {
 
     /** Returns a warning if the client certificate is valid only for servers, because etcd may then reject it. */
     Optional<String> findKeyUsageWarning() {
-        return identity.map(own -> own.chain().getFirst())
-                .filter(TlsMaterial::lacksClientAuthUsage)
-                .map(own -> "the client certificate "
-                        + own.getSubjectX500Principal().getName()
+        return identity.filter(own -> !new PemCertificates(own.chain()).permitsUsage(PemCertificates.CLIENT_USAGE))
+                .map(own -> "the client certificate " + own
                         + " is valid only for servers: its extended key usage does not include clientAuth");
     }
 
-    private static boolean lacksClientAuthUsage(X509Certificate certificate) {
-        try {
-            var usages = certificate.getExtendedKeyUsage();
-            return usages != null && usages.stream().noneMatch(CLIENT_USAGES::contains);
-        } catch (CertificateException unreadable) {
-            return false;
-        }
-    }
-
     private static List<X509Certificate> parseCertificates(String description, byte[] pem) throws EtcdClientException {
-        List<X509Certificate> certificates = new ArrayList<>();
         try {
-            CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            for (var block : PemKey.readBlocks(pem)) {
-                if (block.getType().equals("CERTIFICATE")) {
-                    certificates.add((X509Certificate)
-                            factory.generateCertificate(new ByteArrayInputStream(block.getContent())));
-                }
-            }
-        } catch (CertificateException | IOException malformed) {
-            throw new EtcdClientException(
-                    new EtcdClientException.InvalidTlsConfigReason("the " + description + " is not valid PEM"));
-        }
-        if (certificates.isEmpty()) {
+            return PemCertificates.parse(new String(pem, StandardCharsets.US_ASCII))
+                    .certificates();
+        } catch (CertificateException e) {
             throw new EtcdClientException(new EtcdClientException.InvalidTlsConfigReason(
-                    "the " + description + " file contains no PEM block of type CERTIFICATE"));
+                    "the " + description + " is not valid PEM: " + e.getMessage()));
         }
-        return List.copyOf(certificates);
     }
 
     @Override

@@ -34,6 +34,18 @@ public record EnvironmentFile(String text, List<Assignment> assignments) {
 
     /** Parses an environment file, and rejects syntax that systemd versions interpret differently. */
     public static EnvironmentFile parse(String text) throws MemberConfigException {
+        var parser = new EnvironmentFileParser(text);
+        var file = new EnvironmentFile(text, parser.parse());
+        if (parser.findAmbiguousLine().isPresent()) {
+            throw new MemberConfigException("line " + parser.findAmbiguousLine().getAsLong()
+                    + ": the preceding comment ends with a backslash; systemd versions before 254 treat"
+                    + " this line as part of the comment, but later versions do not");
+        }
+        return file;
+    }
+
+    /** Parses an environment file as systemd 254 and later do, for a caller that does not change the file. */
+    public static EnvironmentFile parseLeniently(String text) {
         return new EnvironmentFile(text, new EnvironmentFileParser(text).parse());
     }
 

@@ -2,6 +2,7 @@ package dev.runbook.etcd.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Parses an environment file with the same state machine as systemd (systemd: parse_env_file_internal in
@@ -33,12 +34,13 @@ final class EnvironmentFileParser {
     private int start;
     private int trailingWhitespace;
     private boolean afterEscapedComment;
+    private OptionalLong ambiguousLine = OptionalLong.empty();
 
     EnvironmentFileParser(String text) {
         this.text = text;
     }
 
-    List<EnvironmentFile.Assignment> parse() throws MemberConfigException {
+    List<EnvironmentFile.Assignment> parse() {
         for (int index = 0; index < text.length(); index++) {
             consumeCharacter(text.charAt(index), index);
         }
@@ -50,7 +52,12 @@ final class EnvironmentFileParser {
         return assignments;
     }
 
-    private void consumeCharacter(char character, int index) throws MemberConfigException {
+    /** Returns the first line that {@link #parse} found to depend on the version of systemd. */
+    OptionalLong findAmbiguousLine() {
+        return ambiguousLine;
+    }
+
+    private void consumeCharacter(char character, int index) {
         boolean lineEnd = LINE_END.indexOf(character) >= 0;
         boolean isWhitespace = WHITESPACE.indexOf(character) >= 0;
         switch (state) {
@@ -115,16 +122,13 @@ final class EnvironmentFileParser {
         }
     }
 
-    private void consumeCharacterBeforeName(char character, boolean isWhitespace, boolean lineEnd, int index)
-            throws MemberConfigException {
+    private void consumeCharacterBeforeName(char character, boolean isWhitespace, boolean lineEnd, int index) {
         if (character == '#' || character == ';') {
             state = ParserState.COMMENT;
         } else if (!isWhitespace) {
-            if (afterEscapedComment) {
-                long line = 1 + text.chars().limit(index).filter(c -> c == '\n').count();
-                throw new MemberConfigException("line " + line
-                        + ": the preceding comment ends with a backslash; systemd versions before 254 treat"
-                        + " this line as part of the comment, but later versions do not");
+            if (afterEscapedComment && ambiguousLine.isEmpty()) {
+                ambiguousLine = OptionalLong.of(
+                        1 + text.chars().limit(index).filter(c -> c == '\n').count());
             }
             state = ParserState.NAME;
             name.append(character);

@@ -1,10 +1,17 @@
 package dev.runbook.etcd.config;
 
+import static dev.runbook.etcd.config.YamlNodes.find;
+import static dev.runbook.etcd.config.YamlNodes.getItems;
+import static dev.runbook.etcd.config.YamlNodes.toText;
+
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
 
 /**
  * The YAML file passed to {@code --config-file}. If such a file is used, etcd ignores flags and environment variables
@@ -24,7 +31,7 @@ public final class EtcdConfigFile {
     /** Parses a configuration file, which must be a single YAML document with a top-level mapping. */
     public static EtcdConfigFile parse(String text) throws MemberConfigException {
         ParsedYamlDocument yaml = ParsedYamlDocument.parse(text);
-        if (!(yaml.root() instanceof YamlNode.Mapping)) {
+        if (!(yaml.root() instanceof MappingNode)) {
             throw new MemberConfigException("the top level of the configuration file is not a YAML mapping");
         }
         return new EtcdConfigFile(yaml);
@@ -41,21 +48,20 @@ public final class EtcdConfigFile {
      */
     public Map<String, String> flags() throws MemberConfigException {
         Map<String, String> flags = new LinkedHashMap<>();
-        for (YamlNode.Entry entry : ((YamlNode.Mapping) yaml.root()).entries()) {
-            String key = entry.key().getText().orElse("");
-            Optional<String> value = yaml.root().findValueByKey(key).flatMap(YamlNode::getText);
+        for (NodeTuple entry : ((MappingNode) yaml.root()).getValue()) {
+            String key = toText(entry.getKeyNode()).orElse("");
+            Optional<String> value = find(yaml.root(), key).flatMap(YamlNodes::toText);
             value.ifPresent(text -> flags.put(key, text));
         }
         for (String side : List.of("", "peer-")) {
             for (String key : SECURITY) {
-                yaml.root()
-                        .findValueByKey(getSecuritySectionName(side), key)
-                        .flatMap(YamlNode::getText)
+                find(yaml.root(), getSecuritySectionName(side), key)
+                        .flatMap(YamlNodes::toText)
                         .ifPresent(text -> flags.put(side + key, text));
             }
         }
-        Optional<YamlNode> discovery = yaml.root().findValueByKey("discovery-config", "client");
-        if (discovery.isPresent() && !discovery.get().getItems("endpoints").isEmpty()) {
+        Optional<Node> discovery = find(yaml.root(), "discovery-config", "client");
+        if (discovery.isPresent() && !getItems(discovery.get(), "endpoints").isEmpty()) {
             flags.put("discovery-endpoints", "from discovery-config");
         }
         return Collections.unmodifiableMap(flags);
@@ -69,27 +75,26 @@ public final class EtcdConfigFile {
         String side = flag.startsWith("peer-") ? "peer-" : "";
         String key = EtcdArguments.requireValidFlagName(flag).substring(side.length());
         YamlEditor editor = new YamlEditor(yaml);
-        Optional<YamlNode> current = yaml.root().findWithoutResolvingAlias(flag);
+        Optional<Node> current = find(yaml.root(), flag);
         if (current.isEmpty() && SECURITY.contains(key)) {
-            YamlNode section = yaml.root()
-                    .findValueByKey(getSecuritySectionName(side))
+            Node section = find(yaml.root(), getSecuritySectionName(side))
                     .orElseThrow(() -> new MemberConfigException(
                             "the configuration file has no " + getSecuritySectionName(side) + " section"));
-            current = section.findWithoutResolvingAlias(key);
-            if (current.isEmpty() && section instanceof YamlNode.Mapping mapping) {
+            current = find(section, key);
+            if (current.isEmpty() && section instanceof MappingNode mapping) {
                 return new EtcdConfigFile(editor.append(mapping, key, value));
             }
         }
         return new EtcdConfigFile(
                 current.isPresent()
                         ? editor.replace(current.get(), value)
-                        : editor.append((YamlNode.Mapping) yaml.root(), flag, value));
+                        : editor.append((MappingNode) yaml.root(), flag, value));
     }
 
     /** Returns a copy of the etcd configuration file with one setting empty, which etcd treats as unset. */
     public EtcdConfigFile withoutFlag(String flag) throws MemberConfigException {
         return flags().getOrDefault(flag, "").isEmpty()
-                        || yaml.root().findValueByKey(flag).isEmpty()
+                        || find(yaml.root(), flag).isEmpty()
                 ? this
                 : withFlag(flag, "");
     }

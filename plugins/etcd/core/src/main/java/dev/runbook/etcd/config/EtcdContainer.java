@@ -1,15 +1,22 @@
 package dev.runbook.etcd.config;
 
+import static dev.runbook.etcd.config.YamlNodes.createError;
+import static dev.runbook.etcd.config.YamlNodes.find;
+import static dev.runbook.etcd.config.YamlNodes.getItems;
+import static dev.runbook.etcd.config.YamlNodes.getText;
+import static dev.runbook.etcd.config.YamlNodes.toText;
+
 import dev.runbook.etcd.config.StaticPodManifest.Argument;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/** Finds the etcd container in a pod manifest, and reads its arguments, environment variables and mounts. */
+/** Finds the etcd container in a pod manifest, and reads its arguments and environment variables. */
 final class EtcdContainer {
     private EtcdContainer() {}
 
@@ -17,38 +24,38 @@ final class EtcdContainer {
      * Returns the container named etcd. Falls back to the container whose command is etcd, and then to the only
      * container.
      */
-    static YamlNode findInPodManifest(YamlNode root) throws MemberConfigException {
-        String kind = root.getText("kind");
+    static Node findInPodManifest(Node root) throws MemberConfigException {
+        String kind = getText(root, "kind");
         if (!kind.equals("Pod")) {
             throw new MemberConfigException("the manifest is not a Pod (kind is '" + kind + "')");
         }
-        YamlNode spec = root.findValueByKey("spec").orElseThrow(() -> new MemberConfigException("the Pod has no spec"));
-        List<YamlNode> containers = spec.getItems("containers");
-        for (YamlNode container : containers) {
-            if (container.getText("name").equals("etcd")) {
-                return container.resolveAlias();
+        Node spec = find(root, "spec").orElseThrow(() -> new MemberConfigException("the Pod has no spec"));
+        List<Node> containers = getItems(spec, "containers");
+        for (Node container : containers) {
+            if (getText(container, "name").equals("etcd")) {
+                return container;
             }
         }
-        for (YamlNode container : containers) {
-            List<YamlNode> command = container.getItems("command");
+        for (Node container : containers) {
+            List<Node> command = getItems(container, "command");
             if (!command.isEmpty() && getBinaryName(command.getFirst()).equals("etcd")) {
-                return container.resolveAlias();
+                return container;
             }
         }
         if (containers.size() != 1) {
             throw new MemberConfigException("none of the " + containers.size() + " containers in the Pod runs etcd");
         }
-        return containers.getFirst().resolveAlias();
+        return containers.getFirst();
     }
 
     /**
      * Returns the container's {@code command} followed by its {@code args}. If {@code command} is present, its first
      * item is the binary.
      */
-    static List<Argument> readArguments(YamlNode container) throws MemberConfigException {
+    static List<Argument> readArguments(Node container) throws MemberConfigException {
         List<Argument> commandLine = new ArrayList<>();
         for (String key : List.of("command", "args")) {
-            Optional<YamlNode> list = container.findValueByKey(key);
+            Optional<Node> list = find(container, key);
             if (list.isPresent()) {
                 addArguments(commandLine, list.get());
             }
@@ -56,15 +63,15 @@ final class EtcdContainer {
         return List.copyOf(commandLine);
     }
 
-    private static void addArguments(List<Argument> arguments, YamlNode list) throws MemberConfigException {
-        if (!(list instanceof YamlNode.Sequence sequence)) {
-            throw list.createError("expected a list of arguments in the container's `command` or `args` field");
+    private static void addArguments(List<Argument> arguments, Node list) throws MemberConfigException {
+        if (!(list instanceof SequenceNode sequence)) {
+            throw createError(list, "expected a list of arguments in the container's `command` or `args` field");
         }
-        for (int index = 0; index < sequence.items().size(); index++) {
-            YamlNode item = sequence.items().get(index);
-            String text = item.getText()
+        for (int index = 0; index < sequence.getValue().size(); index++) {
+            Node item = sequence.getValue().get(index);
+            String text = toText(item)
                     .orElseThrow(() ->
-                            item.createError("an item in the container's `command` or `args` list is not a string"));
+                            createError(item, "an item in the container's `command` or `args` list is not a string"));
             arguments.add(new Argument(sequence, index, text));
         }
     }
@@ -73,15 +80,15 @@ final class EtcdContainer {
      * Returns the YAML list to which a flag is added if the container has no flags yet: {@code args} if present,
      * otherwise {@code command}.
      */
-    static YamlNode.Sequence findLastArgumentList(YamlNode container) throws MemberConfigException {
-        Optional<YamlNode> list = container.findValueByKey("args");
+    static SequenceNode findLastArgumentList(Node container) throws MemberConfigException {
+        Optional<Node> list = find(container, "args");
         if (list.isEmpty()) {
-            list = container.findValueByKey("command");
+            list = find(container, "command");
         }
-        if (list.isPresent() && list.get() instanceof YamlNode.Sequence sequence) {
+        if (list.isPresent() && list.get() instanceof SequenceNode sequence) {
             return sequence;
         }
-        throw container.createError("the container has neither command nor args in the static pod manifest");
+        throw createError(container, "the container has neither command nor args in the static pod manifest");
     }
 
     /**
@@ -97,14 +104,14 @@ final class EtcdContainer {
         }
     }
 
-    static EnvironmentVariables readVariables(YamlNode root, YamlNode container, DownwardApiFields fields)
+    static EnvironmentVariables readVariables(Node root, Node container, DownwardApiFields fields)
             throws MemberConfigException {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> unresolved = new LinkedHashMap<>();
-        for (YamlNode variable : container.getItems("env")) {
-            String name = variable.getText("name");
-            Optional<String> value = variable.findValueByKey("value").flatMap(YamlNode::getText);
-            Optional<YamlNode> from = variable.findValueByKey("valueFrom");
+        for (Node variable : getItems(container, "env")) {
+            String name = getText(variable, "name");
+            Optional<String> value = find(variable, "value").flatMap(YamlNodes::toText);
+            Optional<Node> from = find(variable, "valueFrom");
             // If an environment variable is defined twice, the last definition wins.
             values.remove(name);
             unresolved.remove(name);
@@ -112,8 +119,8 @@ final class EtcdContainer {
                 values.put(name, expandVariables(value.orElse(""), values));
                 continue;
             }
-            Optional<YamlNode> field = from.get().findValueByKey("fieldRef");
-            String path = field.isEmpty() ? "" : field.get().getText("fieldPath");
+            Optional<Node> field = find(from.get(), "fieldRef");
+            String path = field.isEmpty() ? "" : getText(field.get(), "fieldPath");
             Optional<String> resolved = field.isEmpty() ? Optional.empty() : resolveFieldRef(root, fields, path);
             if (resolved.isPresent()) {
                 values.put(name, resolved.get());
@@ -124,112 +131,41 @@ final class EtcdContainer {
         return new EnvironmentVariables(values, unresolved);
     }
 
-    private static Optional<String> resolveFieldRef(YamlNode root, DownwardApiFields fields, String path)
+    private static Optional<String> resolveFieldRef(Node root, DownwardApiFields fields, String path)
             throws MemberConfigException {
-        Optional<YamlNode> metadata = root.findValueByKey("metadata");
-        Optional<String> hostNetwork =
-                root.findValueByKey("spec", "hostNetwork").flatMap(YamlNode::getText);
         return fields.resolve(
                 path,
-                hostNetwork.filter("true"::equals).isPresent(),
-                metadata.isEmpty() ? "" : metadata.get().getText("name"),
-                metadata.isEmpty() ? "" : metadata.get().getText("namespace"));
+                getText(root, "spec", "hostNetwork").equals("true"),
+                getText(root, "metadata", "name"),
+                getText(root, "metadata", "namespace"));
     }
 
     /** Returns the YAML node that holds the value of an environment variable, so that the value can be replaced. */
-    static YamlNode findValueNode(YamlNode container, String variable) throws MemberConfigException {
-        Optional<YamlNode> value = Optional.empty();
-        for (YamlNode item : container.getItems("env")) {
-            if (item.getText("name").equals(variable)) {
-                value = item.findWithoutResolvingAlias("value");
+    static Node findValueNode(Node container, String variable) throws MemberConfigException {
+        Optional<Node> value = Optional.empty();
+        for (Node item : getItems(container, "env")) {
+            if (getText(item, "name").equals(variable)) {
+                value = find(item, "value");
             }
         }
         return value.orElseThrow(
                 () -> new MemberConfigException("the environment variable " + variable + " has no literal value"));
     }
 
-    static ContainerMounts readMounts(YamlNode root, YamlNode container) throws MemberConfigException {
-        List<ContainerMounts.Mount> mounts = new ArrayList<>();
-        for (YamlNode mount : container.getItems("volumeMounts")) {
-            mounts.add(parseMount(mount));
-        }
-        Map<String, String> hostPaths = new HashMap<>();
-        for (YamlNode volume : readVolumes(root)) {
-            Optional<String> path = volume.findValueByKey("hostPath", "path").flatMap(YamlNode::getText);
-            if (path.isPresent()) {
-                hostPaths.put(volume.getText("name"), path.get());
-            }
-        }
-        return new ContainerMounts(mounts, hostPaths);
-    }
-
-    private static ContainerMounts.Mount parseMount(YamlNode mount) throws MemberConfigException {
-        return new ContainerMounts.Mount(
-                mount.getText("name"),
-                ContainerMounts.withoutTrailingSlash(mount.getText("mountPath")),
-                mount.getText("subPath"));
-    }
-
-    /** Returns the hostPath volume with the given name and its first mount, or empty if either is missing. */
-    static Optional<HostMount> findHostMount(YamlNode root, YamlNode container, String name)
-            throws MemberConfigException {
-        Optional<YamlNode> volume = findByName(readVolumes(root), name);
-        Optional<YamlNode> mount = findByName(container.getItems("volumeMounts"), name);
-        Optional<YamlNode> hostPath = volume.isEmpty() ? volume : volume.get().findValueByKey("hostPath");
-        if (hostPath.isEmpty() || mount.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(new HostMount(
-                name,
-                ContainerMounts.withoutTrailingSlash(hostPath.get().getText("path")),
-                parseMount(mount.get()).mountPath(),
-                mount.get().getText("readOnly").equals("true"),
-                hostPath.get().getText("type")));
-    }
-
-    static boolean hasVolume(YamlNode root, String name) throws MemberConfigException {
-        return findByName(readVolumes(root), name).isPresent();
-    }
-
-    private static Optional<YamlNode> findByName(List<YamlNode> items, String name) throws MemberConfigException {
-        for (YamlNode item : items) {
-            if (item.getText("name").equals(name)) {
-                return Optional.of(item);
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Returns the YAML node for the {@code mountPath} of a volume mount. */
-    static YamlNode findMountPathNode(YamlNode container, ContainerMounts.Mount target) throws MemberConfigException {
-        for (YamlNode mount : container.getItems("volumeMounts")) {
-            if (parseMount(mount).equals(target)) {
-                return mount.findWithoutResolvingAlias("mountPath").orElseThrow();
-            }
-        }
-        throw new MemberConfigException("no volume is mounted at " + target.mountPath());
-    }
-
     /** Returns the YAML node for the {@code path} of a hostPath volume. */
-    static YamlNode findHostPathNode(YamlNode root, String volumeName) throws MemberConfigException {
-        for (YamlNode volume : readVolumes(root)) {
-            Optional<YamlNode> hostPath = volume.findValueByKey("hostPath");
-            if (hostPath.isPresent() && volume.getText("name").equals(volumeName)) {
-                return hostPath.get()
-                        .findWithoutResolvingAlias("path")
+    static Node findHostPathNode(Node root, String volumeName) throws MemberConfigException {
+        for (Node volume : getItems(root, "spec", "volumes")) {
+            Optional<Node> hostPath = find(volume, "hostPath");
+            if (hostPath.isPresent() && getText(volume, "name").equals(volumeName)) {
+                return find(hostPath.get(), "path")
                         .orElseThrow(() -> new MemberConfigException("the volume " + volumeName + " has no path"));
             }
         }
         throw new MemberConfigException("the manifest has no hostPath volume named '" + volumeName + "'");
     }
 
-    private static List<YamlNode> readVolumes(YamlNode root) throws MemberConfigException {
-        Optional<YamlNode> spec = root.findValueByKey("spec");
-        return spec.isEmpty() ? List.of() : spec.get().getItems("volumes");
-    }
-
-    private static String getBinaryName(YamlNode argument) {
-        String path = argument.getText().orElse("");
+    private static String getBinaryName(Node argument) {
+        String path = toText(argument).orElse("");
         return path.substring(path.lastIndexOf('/') + 1);
     }
 

@@ -16,8 +16,6 @@ import java.util.Optional;
  * @param dataDir the data directory. etcd's default data directory is relative to the systemd unit's working directory.
  * @param walDir the WAL directory, if it is outside the data directory
  * @param clientTls the client TLS files, or empty if clients connect without TLS
- * @param initialCluster the value of {@code --initial-cluster}. It may differ from the actual membership, because
- *     kubeadm writes partial lists and a member with existing data ignores the value.
  * @param image the container image, if the member is a static pod
  * @param flags the member's effective settings, by flag name without leading dashes
  */
@@ -29,9 +27,7 @@ public record MemberConfig(
         List<String> listenClientUrls,
         List<String> advertiseClientUrls,
         Optional<ClientTls> clientTls,
-        Optional<String> initialCluster,
-        Optional<String> initialClusterState,
-        EtcdConfigSource source,
+        boolean isStaticPod,
         Optional<String> image,
         Map<String, String> flags) {
     public MemberConfig {
@@ -50,8 +46,7 @@ public record MemberConfig(
      * @throws MemberConfigException if etcd would not start with this configuration, the manifest uses
      *     {@code --config-file}, or the data is not in a host directory
      */
-    public static MemberConfig fromManifest(String manifestPath, StaticPodManifest manifest)
-            throws MemberConfigException {
+    public static MemberConfig fromManifest(StaticPodManifest manifest) throws MemberConfigException {
         Map<String, String> environment = switch (manifest.startCommand()) {
             case ServiceStartCommand.EtcdCommand etcd -> etcd.environment();
             case ServiceStartCommand.UnsupportedShellScript _, SupportedShellCommand _ -> Map.of();
@@ -69,15 +64,7 @@ public record MemberConfig(
                     "the manifest starts etcd with --config-file, which is not supported for static pods");
         }
         EffectiveFlags.checkConflicts(flags, image.flatMap(EtcdVersion::fromImage));
-        return new MemberConfigReader(flags, manifest.unresolvedVariables(), manifest::toHostPath)
-                .read(new EtcdConfigSource.StaticPod(manifestPath), image);
-    }
-
-    /** Reads a member's configuration from a systemd unit when the etcd version is unknown. */
-    public static MemberConfig fromSystemd(
-            String unit, SystemdUnit service, Map<String, EnvironmentFile> files, Optional<EtcdConfigFile> configFile)
-            throws MemberConfigException {
-        return fromSystemd(unit, service, files, configFile, Optional.empty());
+        return new MemberConfigReader(flags, manifest.unresolvedVariables(), manifest::toHostPath).read(true, image);
     }
 
     /**
@@ -118,11 +105,7 @@ public record MemberConfig(
                                 "the configuration file " + path.get() + " used by " + unit + " was not read"))
                         .flags();
         EffectiveFlags.checkConflicts(flags, version);
-        List<String> environmentFiles = service.environmentFiles().stream()
-                .map(EnvironmentFileReference::path)
-                .toList();
-        return new MemberConfigReader(flags, Map.of(), Optional::of)
-                .read(new EtcdConfigSource.SystemdService(unit, environmentFiles, path), Optional.empty());
+        return new MemberConfigReader(flags, Map.of(), Optional::of).read(false, Optional.empty());
     }
 
     /**

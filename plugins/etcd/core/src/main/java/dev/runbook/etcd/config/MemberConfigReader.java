@@ -34,7 +34,7 @@ final class MemberConfigReader {
         this.hostPathOf = hostPathOf;
     }
 
-    MemberConfig read(EtcdConfigSource source, Optional<String> image) throws MemberConfigException {
+    MemberConfig read(boolean isStaticPod, Optional<String> image) throws MemberConfigException {
         String name = readName();
 
         return new MemberConfig(
@@ -44,15 +44,13 @@ final class MemberConfigReader {
                 readUrls("initial-advertise-peer-urls", DEFAULT_PEER_URL),
                 readClientListenUrls(),
                 readUrls("advertise-client-urls", DEFAULT_CLIENT_URL),
-                readClientTls(source),
-                readFlag("initial-cluster"),
-                readFlag("initial-cluster-state"),
-                source,
+                readClientTls(isStaticPod),
+                isStaticPod,
                 image,
                 flags);
     }
 
-    private Optional<ClientTls> readClientTls(EtcdConfigSource source) throws MemberConfigException {
+    private Optional<ClientTls> readClientTls(boolean isStaticPod) throws MemberConfigException {
         if (readClientListenUrls().stream().noneMatch(url -> url.startsWith("https:"))) {
             return Optional.empty();
         }
@@ -66,7 +64,7 @@ final class MemberConfigReader {
             return Optional.of(new ClientTls(caFile, Optional.empty()));
         }
         var identity = new ClientTls.ClientCertificateFiles(certFile.get(), keyFile.get());
-        if (source instanceof EtcdConfigSource.StaticPod && certFile.get().endsWith("/pki/etcd/server.crt")) {
+        if (isStaticPod && certFile.get().endsWith("/pki/etcd/server.crt")) {
             // kubeadm stores a separate client certificate for health checks next to the server certificate.
             String client = certFile.get().replaceFirst("server\\.crt$", "healthcheck-client");
             identity = new ClientTls.ClientCertificateFiles(client + ".crt", client + ".key");

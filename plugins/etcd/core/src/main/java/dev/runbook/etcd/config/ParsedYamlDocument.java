@@ -1,79 +1,40 @@
 package dev.runbook.etcd.config;
 
+import static dev.runbook.etcd.config.YamlNodes.createError;
+import static dev.runbook.etcd.config.YamlNodes.listChildren;
+import static dev.runbook.etcd.config.YamlNodes.toText;
+
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
-import org.snakeyaml.engine.v2.common.Anchor;
-import org.snakeyaml.engine.v2.events.AliasEvent;
-import org.snakeyaml.engine.v2.events.CollectionStartEvent;
-import org.snakeyaml.engine.v2.events.DocumentStartEvent;
-import org.snakeyaml.engine.v2.events.Event;
-import org.snakeyaml.engine.v2.events.NodeEvent;
-import org.snakeyaml.engine.v2.events.ScalarEvent;
-import org.snakeyaml.engine.v2.events.SequenceStartEvent;
+import java.util.function.Consumer;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Node;
+import tools.jackson.databind.JsonNode;
 
-/**
- * A single-document YAML text with its node tree and parser events.
- *
- * @param text the original text
- * @param root the root node of the document
- * @param content the content of each parser event, without styles, comments and whitespace
- */
-record ParsedYamlDocument(String text, YamlNode root, List<ParserEventData> content) {
-    private static final int MAX_DEPTH = 64;
-
-    /** The content of one YAML parser event, independent of its formatting. */
-    record ParserEventData(Event.ID kind, String value, Optional<String> anchor, Optional<String> tag) {}
-
+/** A YAML text with a single document, and the root node of that document. */
+record ParsedYamlDocument(String text, Node root) {
+    /** Parses a text. Empty documents after the first, as after a trailing {@code ---}, are ignored. */
     static ParsedYamlDocument parse(String text) throws MemberConfigException {
         if (text.startsWith("\uFEFF")) {
             throw new MemberConfigException("the file starts with a byte order mark");
         }
-        List<Event> events = new ArrayList<>();
+        List<Node> documents = new ArrayList<>();
         try {
-            // Read the text in one buffer, because snakeyaml-engine 3.0.1 fails if a buffer boundary splits a surrogate
-            // pair.
-            var settings = LoadSettings.builder().setBufferSize(text.length() + 1);
-            new Parse(settings.build()).parseString(text).forEach(events::add);
+            KubernetesYaml.readDocuments(text).forEachRemaining(document -> {
+                if (documents.isEmpty() || !toText(document).equals(Optional.of(""))) {
+                    documents.add(document);
+                }
+            });
         } catch (YamlEngineException malformed) {
             throw new MemberConfigException("invalid YAML: " + describeError(malformed));
         }
-        long documents = countDocuments(events);
-        if (documents != 1) {
-            throw new MemberConfigException("expected one YAML document, but found " + documents);
+        if (documents.size() != 1) {
+            throw new MemberConfigException("expected one YAML document, but found " + documents.size());
         }
-        // The stream-start and document-start events precede the first YAML node.
-        YamlNode root = new NodeBuilder(text, events).buildNode(2, 0);
-        return new ParsedYamlDocument(
-                text,
-                root,
-                events.stream().map(ParsedYamlDocument::toParserEventData).toList());
-    }
-
-    /**
-     * Counts the YAML documents. Empty documents after the first, such as the one created by a trailing {@code ---},
-     * are ignored because the kubelet reads the first document.
-     */
-    private static long countDocuments(List<Event> events) {
-        long documents = 0;
-        for (int index = 0; index < events.size(); index++) {
-            if (events.get(index) instanceof DocumentStartEvent) {
-                boolean empty = events.get(index + 1) instanceof ScalarEvent scalar
-                        && scalar.isPlain()
-                        && scalar.getValue().isEmpty()
-                        && scalar.getAnchor().isEmpty()
-                        && scalar.getTag().isEmpty();
-                documents += documents > 0 && empty ? 0 : 1;
-            }
-        }
-        return documents;
+        return new ParsedYamlDocument(text, documents.getFirst());
     }
 
     private static String describeError(YamlEngineException malformed) {
@@ -85,100 +46,50 @@ record ParsedYamlDocument(String text, YamlNode root, List<ParserEventData> cont
         return String.valueOf(malformed.getMessage()).replaceAll("\\s+", " ");
     }
 
-    private static ParserEventData toParserEventData(Event event) {
-        return switch (event) {
-            case ScalarEvent scalar ->
-                new ParserEventData(scalar.getEventId(), scalar.getValue(), getAnchorName(scalar), scalar.getTag());
-            case CollectionStartEvent start ->
-                new ParserEventData(start.getEventId(), "", getAnchorName(start), start.getTag());
-            case NodeEvent alias -> new ParserEventData(alias.getEventId(), "", getAnchorName(alias), Optional.empty());
-            default -> new ParserEventData(event.getEventId(), "", Optional.empty(), Optional.empty());
-        };
+    /** Returns the content of a node, with its aliases resolved. */
+    static JsonNode toTree(Node node) throws MemberConfigException {
+        try {
+            return KubernetesYaml.toTree(node);
+        } catch (YamlEngineException tooLarge) {
+            throw createError(node, describeError(tooLarge));
+        }
     }
 
-    private static Optional<String> getAnchorName(NodeEvent event) {
-        return event.getAnchor().map(Anchor::getValue);
+    /** Returns the index of a node's first character in the text. The parser counts code points instead. */
+    int findStart(Node node) {
+        return text.offsetByCodePoints(0, node.getStartMark().orElseThrow().getIndex());
     }
 
-    private static final class NodeBuilder {
-        private final String text;
-        private final List<Event> events;
-        private final Map<String, YamlNode> anchors = new HashMap<>();
-        private final boolean oneUnitPerCharacter;
+    /** Returns the index after a node's last character. A block collection ends where the next node starts. */
+    int findEnd(Node node) {
+        return text.offsetByCodePoints(0, node.getEndMark().orElseThrow().getIndex());
+    }
 
-        private NodeBuilder(String text, List<Event> events) {
-            this.text = text;
-            this.events = events;
-            this.oneUnitPerCharacter = text.codePointCount(0, text.length()) == text.length();
-        }
+    /** Returns whether the text of a node is reused elsewhere or is interpreted differently. */
+    boolean hasAnchorOrTag(Node node) {
+        return node.getAnchor().isPresent() || text.startsWith("!", findStart(node));
+    }
 
-        YamlNode buildNode(int index, int depth) throws MemberConfigException {
-            if (depth > MAX_DEPTH) {
-                throw new MemberConfigException("the YAML document is nested more than " + MAX_DEPTH + " levels deep");
-            }
-            return switch (events.get(index)) {
-                case ScalarEvent scalar -> {
-                    var position = computePosition(index, index, hasAnchorOrTag(scalar, scalar.getTag()));
-                    yield registerAnchor(
-                            scalar, new YamlNode.Scalar(position, scalar.getValue(), scalar.getScalarStyle()));
-                }
-                case AliasEvent alias -> {
-                    String name = alias.getAlias().getValue();
-                    YamlNode target = anchors.get(name);
-                    if (target == null) {
-                        throw new MemberConfigException("the alias *" + name + " refers to an undefined anchor");
-                    }
-                    yield new YamlNode.Alias(computePosition(index, index, true), target);
-                }
-                case CollectionStartEvent start -> registerAnchor(start, buildCollection(start, index, depth));
-                default -> throw new MemberConfigException("the YAML document is empty");
-            };
-        }
+    List<Object> describeContent() {
+        return describeContent(root, root, _ -> {});
+    }
 
-        private YamlNode buildCollection(CollectionStartEvent start, int index, int depth)
-                throws MemberConfigException {
-            List<YamlNode> children = new ArrayList<>();
-            int next = index + 1;
-            while (events.get(next) instanceof NodeEvent) {
-                YamlNode child = buildNode(next, depth + 1);
-                children.add(child);
-                next = child.position().lastEvent() + 1;
-            }
-            YamlNode.Position position = computePosition(index, next, hasAnchorOrTag(start, start.getTag()));
-            if (start instanceof SequenceStartEvent) {
-                return new YamlNode.Sequence(position, List.copyOf(children), start.isFlow());
-            }
-            List<YamlNode.Entry> entries = new ArrayList<>();
-            for (int child = 0; child + 1 < children.size(); child += 2) {
-                entries.add(new YamlNode.Entry(children.get(child), children.get(child + 1)));
-            }
-            return new YamlNode.Mapping(position, List.copyOf(entries), start.isFlow());
+    /**
+     * Describes a node without styles, comments and whitespace, as a list of its type and then its value or its
+     * children. {@code edit} changes the list of the node {@code edited}.
+     */
+    List<Object> describeContent(Node node, Node edited, Consumer<List<Object>> edit) {
+        List<Object> content = new ArrayList<>(List.of(node.getNodeType()));
+        if (hasAnchorOrTag(node)) {
+            // Such a node is never edited, and may contain itself.
+            content.add(List.of(text.substring(findStart(node), findEnd(node))));
+        } else {
+            toText(node).ifPresent(content::add);
+            listChildren(node).forEach(child -> content.add(describeContent(child, edited, edit)));
         }
-
-        private YamlNode registerAnchor(NodeEvent event, YamlNode node) {
-            getAnchorName(event).ifPresent(name -> anchors.put(name, node));
-            return node;
+        if (node.equals(edited)) {
+            edit.accept(content);
         }
-
-        private static boolean hasAnchorOrTag(NodeEvent event, Optional<String> tag) {
-            return event.getAnchor().isPresent() || tag.isPresent();
-        }
-
-        private YamlNode.Position computePosition(int first, int last, boolean hasAnchorOrTag) {
-            Mark start = events.get(first).getStartMark().orElseThrow();
-            Mark end = events.get(last).getEndMark().orElseThrow();
-            return new YamlNode.Position(
-                    toCharIndex(start.getIndex()),
-                    toCharIndex(end.getIndex()),
-                    start.getLine() + 1,
-                    first,
-                    last,
-                    hasAnchorOrTag);
-        }
-
-        /** Converts a code point index from the YAML parser to a UTF-16 index in the string. */
-        private int toCharIndex(int character) {
-            return oneUnitPerCharacter ? character : text.offsetByCodePoints(0, character);
-        }
+        return content;
     }
 }

@@ -1,15 +1,24 @@
 package dev.runbook.etcd.config;
 
+import static dev.runbook.etcd.config.YamlNodes.createError;
+import static dev.runbook.etcd.config.YamlNodes.find;
+import static dev.runbook.etcd.config.YamlNodes.getItems;
+import static dev.runbook.etcd.config.YamlNodes.getText;
+
 import dev.runbook.etcd.config.startup.EtcdFlags;
 import dev.runbook.etcd.config.startup.ServiceStartCommand;
 import dev.runbook.etcd.config.startup.ServiceStartCommand.EtcdCommand;
 import dev.runbook.etcd.config.startup.ServiceStartCommand.SupportedShellCommand;
 import dev.runbook.etcd.config.startup.ServiceStartCommand.UnsupportedShellScript;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /**
  * The manifest of the etcd static pod, such as kubeadm's {@code /etc/kubernetes/manifests/etcd.yaml}.
@@ -19,7 +28,7 @@ import java.util.Optional;
  */
 public final class StaticPodManifest {
     private final ParsedYamlDocument yaml;
-    private final YamlNode container;
+    private final Node container;
     private final List<Argument> arguments;
     private final EtcdArguments commandLine;
     private final ContainerMounts mounts;
@@ -32,7 +41,8 @@ public final class StaticPodManifest {
         this.fields = fields;
         this.container = EtcdContainer.findInPodManifest(yaml.root());
         this.variables = EtcdContainer.readVariables(yaml.root(), container, fields);
-        this.mounts = EtcdContainer.readMounts(yaml.root(), container);
+        this.mounts = ContainerMounts.read(
+                ParsedYamlDocument.toTree(yaml.root()).path("spec"), ParsedYamlDocument.toTree(container));
         List<Argument> words = EtcdContainer.readArguments(container);
         List<String> expanded = words.stream()
                 .map(word -> EtcdContainer.expandVariables(word.text(), variables.values()))
@@ -51,9 +61,8 @@ public final class StaticPodManifest {
         this.arguments = words.subList(binaryIndex + 1, words.size());
         this.commandLine = EtcdArguments.parse(expanded.subList(binaryIndex + 1, expanded.size()));
         if (launch instanceof UnsupportedShellScript || launch instanceof SupportedShellCommand) {
-            throw words.getFirst()
-                    .list()
-                    .createError("etcd is started by a shell script, so its flags cannot be determined");
+            throw createError(
+                    words.getFirst().list(), "etcd is started by a shell script, so its flags cannot be determined");
         }
     }
 
@@ -65,7 +74,7 @@ public final class StaticPodManifest {
     }
 
     /** A command-line argument and its position in the YAML list that contains it. */
-    record Argument(YamlNode.Sequence list, int index, String text) {}
+    record Argument(SequenceNode list, int index, String text) {}
 
     /** Parses a manifest, which must be a single pod with a container that runs etcd directly. */
     public static StaticPodManifest parse(String yaml) throws MemberConfigException {
@@ -87,7 +96,7 @@ public final class StaticPodManifest {
 
     /** Returns the image name, or an empty string if the container has no image. */
     public String image() throws MemberConfigException {
-        return container.getText("image");
+        return getText(container, "image");
     }
 
     /**
@@ -127,7 +136,9 @@ public final class StaticPodManifest {
 
     /** Returns the host path of each hostPath volume, by volume name. */
     public Map<String, String> hostPaths() {
-        return mounts.hostPaths();
+        var paths = new HashMap<String, String>();
+        mounts.hostVolumes().forEach((name, volume) -> paths.put(name, volume.path()));
+        return paths;
     }
 
     /** Maps a container path to its host path. Returns empty if the path is not in a hostPath volume. */
@@ -233,8 +244,7 @@ public final class StaticPodManifest {
     }
 
     public StaticPodManifest withImage(String image) throws MemberConfigException {
-        var present = container
-                .findValueByKey("image")
+        var present = find(container, "image")
                 .orElseThrow(() -> new MemberConfigException("the static pod manifest does not specify an image"));
         return withYamlDocument(new YamlEditor(yaml).replace(present, image));
     }
@@ -245,8 +255,17 @@ public final class StaticPodManifest {
     }
 
     /** Returns the hostPath volume with the given name, if the container mounts it. */
-    public Optional<HostMount> findHostMount(String name) throws MemberConfigException {
-        return EtcdContainer.findHostMount(yaml.root(), container, name);
+    public Optional<HostMount> findHostMount(String name) {
+        return Optional.ofNullable(mounts.hostVolumes().get(name))
+                .flatMap(volume -> mounts.mounts().stream()
+                        .filter(mount -> mount.volume().equals(name))
+                        .findFirst()
+                        .map(mount -> new HostMount(
+                                name,
+                                ContainerMounts.normalize(volume.path()),
+                                mount.mountPath(),
+                                mount.readOnly(),
+                                volume.type())));
     }
 
     /**
@@ -258,7 +277,7 @@ public final class StaticPodManifest {
         if (findHostMount(mount.name()).equals(Optional.of(mount))) {
             return this;
         }
-        if (EtcdContainer.hasVolume(yaml.root(), mount.name())) {
+        if (mounts.volumeNames().contains(mount.name())) {
             throw new MemberConfigException("the volume " + mount.name() + " already exists with other settings");
         }
         for (ContainerMounts.Mount other : mounts.mounts()) {
@@ -278,8 +297,7 @@ public final class StaticPodManifest {
         }
         volumeLines.add(formatField("name", mount.name()));
         StaticPodManifest mounted = withYamlListItem(container, "volumeMounts", mountLines);
-        return mounted.withYamlListItem(
-                mounted.yaml.root().findValueByKey("spec").orElseThrow(), "volumes", volumeLines);
+        return mounted.withYamlListItem(find(mounted.yaml.root(), "spec").orElseThrow(), "volumes", volumeLines);
     }
 
     /** Sets an environment variable of the container to a literal value, and adds the variable if it is missing. */
@@ -296,10 +314,10 @@ public final class StaticPodManifest {
         return withYamlDocument(new YamlEditor(yaml).replace(EtcdContainer.findValueNode(container, name), escaped));
     }
 
-    private StaticPodManifest withYamlListItem(YamlNode parent, String key, List<String> lines)
+    private StaticPodManifest withYamlListItem(Node parent, String key, List<String> lines)
             throws MemberConfigException {
-        if (!(parent instanceof YamlNode.Mapping mapping)) {
-            throw new MemberConfigException("line " + parent.position().line() + ": expected a mapping");
+        if (!(parent instanceof MappingNode mapping)) {
+            throw createError(parent, "expected a mapping");
         }
         return withYamlDocument(new YamlEditor(yaml).appendItem(mapping, key, lines));
     }
@@ -323,11 +341,11 @@ public final class StaticPodManifest {
                 .orElseThrow(() -> new MemberConfigException(
                         "no volume is mounted at --data-dir " + before + " in the etcd container"));
         StaticPodManifest withNewFlag = withFlag("data-dir", path);
-        if (mount.contains(ContainerMounts.withoutTrailingSlash(path))) {
+        if (mount.contains(path)) {
             return withNewFlag;
         }
-        String rest = ContainerMounts.withoutTrailingSlash(before)
-                .substring(mount.mountPath().length());
+        String rest =
+                ContainerMounts.normalize(before).substring(mount.mountPath().length());
         if (!path.endsWith(rest) || path.length() == rest.length()) {
             throw new MemberConfigException("cannot move the data directory to " + path
                     + ": the new path must end with " + rest + ", because the data directory is the subdirectory "
@@ -339,20 +357,22 @@ public final class StaticPodManifest {
                         + " points to " + flag.getValue() + ", which is on the same volume and would be moved too");
             }
         }
-        YamlNode mountPath = EtcdContainer.findMountPathNode(withNewFlag.container, mount);
+        Node entry = getItems(withNewFlag.container, "volumeMounts")
+                .get(mounts.mounts().indexOf(mount));
+        Node mountPath = find(entry, "mountPath").orElseThrow();
         String mountedAt = path.substring(0, path.length() - rest.length());
         return withYamlDocument(new YamlEditor(withNewFlag.yaml).replace(mountPath, mountedAt))
                 .verifySetting("data-dir", path);
     }
 
-    private YamlNode.Sequence findFlagList() throws MemberConfigException {
+    private SequenceNode findFlagList() throws MemberConfigException {
         return commandLine.flags().isEmpty()
                 ? EtcdContainer.findLastArgumentList(container)
                 : arguments.get(commandLine.flags().getLast().index()).list();
     }
 
-    private static YamlNode getYamlNode(Argument argument) {
-        return argument.list().items().get(argument.index());
+    private static Node getYamlNode(Argument argument) {
+        return argument.list().getValue().get(argument.index());
     }
 
     private StaticPodManifest verifySetting(String name, String value) throws MemberConfigException {

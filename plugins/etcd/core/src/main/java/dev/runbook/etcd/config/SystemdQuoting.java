@@ -15,6 +15,22 @@ final class SystemdQuoting {
 
     /** Splits a unit file line into words, without expanding specifiers ({@code %i}) or variables ({@code $NAME}). */
     static List<UnitFileToken> splitIntoWords(String line) throws MemberConfigException {
+        return split(line, false);
+    }
+
+    /**
+     * Splits the value of a {@code $NAME} that is a word of its own. There, a backslash only protects the next character,
+     * and a quote need not be closed (systemd: replace_env_argv in src/basic/env-util.c).
+     */
+    static List<String> splitVariable(String value) {
+        try {
+            return split(value, true).stream().map(UnitFileToken::value).toList();
+        } catch (MemberConfigException e) {
+            throw new IllegalStateException("the value of a variable has no invalid syntax", e);
+        }
+    }
+
+    private static List<UnitFileToken> split(String line, boolean isVariable) throws MemberConfigException {
         List<UnitFileToken> words = new ArrayList<>();
         int index = 0;
         while (index < line.length()) {
@@ -23,19 +39,24 @@ final class SystemdQuoting {
                 continue;
             }
             StringBuilder value = new StringBuilder();
-            int end = readWord(line, index, value);
+            int end = readWord(line, index, value, isVariable);
             words.add(new UnitFileToken(line.substring(index, end), value.toString()));
             index = end;
         }
         return List.copyOf(words);
     }
 
-    private static int readWord(String line, int start, StringBuilder value) throws MemberConfigException {
+    private static int readWord(String line, int start, StringBuilder value, boolean isVariable)
+            throws MemberConfigException {
         char quote = 0;
         int index = start;
         for (; index < line.length(); index++) {
             char character = line.charAt(index);
-            if (character == '\\') {
+            if (character == '\\' && isVariable) {
+                if (index + 1 < line.length()) {
+                    value.append(line.charAt(++index));
+                }
+            } else if (character == '\\') {
                 index = readEscape(line, index + 1, value);
             } else if (quote != 0) {
                 if (character == quote) {
@@ -51,7 +72,7 @@ final class SystemdQuoting {
                 value.append(character);
             }
         }
-        if (quote != 0) {
+        if (quote != 0 && !isVariable) {
             throw new MemberConfigException("unclosed quote in the line '" + line + "'");
         }
         return index;

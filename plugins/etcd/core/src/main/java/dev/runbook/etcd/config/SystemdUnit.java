@@ -10,6 +10,7 @@ import dev.runbook.etcd.config.startup.ServiceStartCommand.UnrecognizedCommand;
 import dev.runbook.etcd.config.startup.ServiceStartCommand.UnsupportedShellScript;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The systemd unit that starts etcd.
+ * A systemd service, such as the one that starts etcd.
  *
  * @param command the binary and its arguments
  * @param environment the variables from {@code Environment=}
@@ -52,6 +53,36 @@ public record SystemdUnit(
         return SystemdUnitParser.parseSystemctlShowOutput(output);
     }
 
+    /** Like {@link #parseSystemctlShowOutput}, but returns empty unless the unit has exactly one readable command. */
+    public static Optional<SystemdUnit> tryParseSystemctlShowOutput(String output) {
+        try {
+            return Optional.of(parseSystemctlShowOutput(output));
+        } catch (MemberConfigException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    /** An assignment in a unit file. {@code section} includes its brackets. */
+    public record Directive(String section, String name, String value) {}
+
+    /** Returns the assignments in a unit file or a drop-in, with continued lines joined. */
+    public static List<Directive> listDirectives(String text) {
+        var directives = new ArrayList<Directive>();
+        String section = "";
+        for (String line : SystemdUnitParser.splitIntoLogicalLines(text)) {
+            int equals = line.indexOf('=');
+            if (line.startsWith("[")) {
+                section = line;
+            } else if (equals > 0) {
+                directives.add(new Directive(
+                        section,
+                        line.substring(0, equals).strip(),
+                        line.substring(equals + 1).strip()));
+            }
+        }
+        return directives;
+    }
+
     /** A systemd unit's start command after variable expansion, together with its environment variables. */
     record ResolvedCommand(ServiceStartCommand launch, List<String> words, Map<String, String> variables) {
         /** Returns the arguments that are passed to etcd, or fails if the unit does not start etcd. */
@@ -77,13 +108,19 @@ public record SystemdUnit(
         }
     }
 
-    /** Expands the environment variables in ExecStart and determines which program it starts. */
-    ResolvedCommand resolveCommand(Map<String, String> variables) throws MemberConfigException {
+    /** Returns the binary and the arguments that systemd executes, given all environment variables of the unit. */
+    public List<String> expandCommand(Map<String, String> variables) {
         List<String> words = new ArrayList<>();
         words.add(SystemdUnitParser.stripExecutablePrefixes(command.getFirst().value()));
         for (UnitFileToken word : command.subList(1, command.size())) {
             words.addAll(expandVariables(word.value(), variables));
         }
+        return words;
+    }
+
+    /** Expands the environment variables in ExecStart and determines which program it starts. */
+    ResolvedCommand resolveCommand(Map<String, String> variables) throws MemberConfigException {
+        List<String> words = expandCommand(variables);
         ServiceStartCommand launch = ServiceStartCommand.of(words, variables);
         if (launch instanceof UnsupportedShellScript) {
             // Try again to recognize the start command, this time without expanding variables. The shell command of the
@@ -136,6 +173,13 @@ public record SystemdUnit(
             }
         }
         return Collections.unmodifiableMap(all);
+    }
+
+    /** Returns all environment variables, given the contents of the environment files by path. */
+    public Map<String, String> readEnvironment(Map<String, String> texts) {
+        var files = new HashMap<String, EnvironmentFile>();
+        texts.forEach((path, text) -> files.put(path, EnvironmentFile.parseLeniently(text)));
+        return environment(files);
     }
 
     /**
@@ -204,13 +248,10 @@ public record SystemdUnit(
      * is expanded within the word, and a standalone {@code $NAME} is expanded and split into words. {@code $$} is a
      * literal dollar sign. An undefined variable expands to an empty string.
      */
-    private static List<String> expandVariables(String word, Map<String, String> variables)
-            throws MemberConfigException {
+    private static List<String> expandVariables(String word, Map<String, String> variables) {
         Matcher standalone = STANDALONE_VARIABLE.matcher(word);
         if (standalone.matches()) {
-            return SystemdQuoting.splitIntoWords(variables.getOrDefault(standalone.group(1), "")).stream()
-                    .map(UnitFileToken::value)
-                    .toList();
+            return SystemdQuoting.splitVariable(variables.getOrDefault(standalone.group(1), ""));
         }
         return List.of(EMBEDDED_VARIABLE
                 .matcher(word)

@@ -37,15 +37,9 @@ final class SystemdUnitParser {
     }
 
     private SystemdUnit parseUnitText(String text) throws MemberConfigException {
-        String section = "";
-        for (String line : splitIntoLogicalLines(text)) {
-            int equals = line.indexOf('=');
-            if (line.startsWith("[")) {
-                section = line;
-            } else if (section.equals("[Service]") && equals > 0) {
-                applyDirective(
-                        line.substring(0, equals).strip(),
-                        line.substring(equals + 1).strip());
+        for (var directive : SystemdUnit.listDirectives(text)) {
+            if (directive.section().equals("[Service]")) {
+                applyDirective(directive.name(), directive.value());
             }
         }
         if (command.isEmpty()) {
@@ -79,7 +73,7 @@ final class SystemdUnitParser {
                 if (value.isEmpty()) {
                     environment.clear();
                 } else {
-                    environment.putAll(parseAssignments(value));
+                    environment.putAll(parseAssignments(value.replace("%%", "%")));
                 }
             }
             case "EnvironmentFile" -> {
@@ -100,9 +94,7 @@ final class SystemdUnitParser {
         for (UnitFileToken word : SystemdQuoting.splitIntoWords(line)) {
             int equals = word.value().indexOf('=');
             if (equals > 0) {
-                assignments.put(
-                        word.value().substring(0, equals),
-                        word.value().substring(equals + 1).replace("%%", "%"));
+                assignments.put(word.value().substring(0, equals), word.value().substring(equals + 1));
             }
         }
         return assignments;
@@ -111,7 +103,7 @@ final class SystemdUnitParser {
     /**
      * Joins lines that are continued with a backslash and drops comments, including comments between continued lines.
      */
-    private static List<String> splitIntoLogicalLines(String text) {
+    static List<String> splitIntoLogicalLines(String text) {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder();
         for (String physical : text.lines().toList()) {
@@ -145,7 +137,9 @@ final class SystemdUnitParser {
                     }
                     command.addAll(parseExecStartProperty(value));
                 }
-                case "Environment" -> environment.putAll(parseAssignments(value));
+                // systemctl quotes for a shell, so it also escapes the two characters that a unit file does not.
+                case "Environment" ->
+                    environment.putAll(parseAssignments(value.replaceAll("(\\\\\\\\)|\\\\([$`])", "$1$2")));
                 case "EnvironmentFiles" -> {
                     Matcher file = SHOWN_ENVIRONMENT_FILE.matcher(value);
                     if (file.matches()) {

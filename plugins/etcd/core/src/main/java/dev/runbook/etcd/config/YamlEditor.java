@@ -1,15 +1,26 @@
 package dev.runbook.etcd.config;
 
-import dev.runbook.etcd.config.ParsedYamlDocument.ParserEventData;
+import static dev.runbook.etcd.config.YamlNodes.createError;
+import static dev.runbook.etcd.config.YamlNodes.find;
+import static dev.runbook.etcd.config.YamlNodes.listChildren;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
-import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.nodes.CollectionNode;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.NodeType;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /**
  * Changes one scalar in a YAML text and leaves every other byte intact. The result is parsed again, and the edit is
@@ -36,49 +47,45 @@ final class YamlEditor {
     }
 
     /** Replaces the value of a YAML scalar, keeping its quoting style if possible. */
-    ParsedYamlDocument replace(YamlNode node, String value) throws MemberConfigException {
-        YamlNode.Scalar scalar = requireEditable(node);
-        List<ParserEventData> expected = new ArrayList<>(before.content());
-        expected.set(scalar.position().firstEvent(), createScalarEvent(value));
+    ParsedYamlDocument replace(Node node, String value) throws MemberConfigException {
+        ScalarNode scalar = requireEditable(node);
+        var expected = describeEdit(scalar, content -> content.set(1, value));
         return applyFirstValidEdit(
                 expected,
                 value,
-                listQuotingCandidates(value, scalar.style(), scalar.value()),
-                candidate -> text.substring(0, scalar.position().start())
+                listQuotingCandidates(value, scalar.getScalarStyle(), scalar.getValue()),
+                candidate -> text.substring(0, before.findStart(scalar))
                         + candidate
-                        + text.substring(scalar.position().end()));
+                        + text.substring(before.findEnd(scalar)));
     }
 
     /** Appends a scalar to a YAML sequence, in the same quoting style as the last item. */
-    ParsedYamlDocument append(YamlNode.Sequence sequence, String value) throws MemberConfigException {
+    ParsedYamlDocument append(SequenceNode sequence, String value) throws MemberConfigException {
         rejectAnchorsAndTags(sequence);
-        if (sequence.items().isEmpty()) {
-            throw sequence.createError("cannot append to an empty YAML list, because its layout cannot be determined");
+        if (sequence.getValue().isEmpty()) {
+            throw createError(sequence, "cannot append to an empty YAML list, because its layout cannot be determined");
         }
-        YamlNode.Scalar last = requireEditable(sequence.items().getLast());
-        List<ParserEventData> expected = new ArrayList<>(before.content());
-        expected.add(sequence.position().lastEvent(), createScalarEvent(value));
-        int at = sequence.flow()
-                ? last.position().end()
-                : findEndOfLine(last.position().end());
-        String prefix = sequence.flow() ? ", " : detectLineBreak() + readItemPrefix(last);
+        ScalarNode last = requireEditable(sequence.getValue().getLast());
+        var expected = describeEdit(sequence, content -> content.add(describeScalar(value)));
+        int at = isFlow(sequence) ? before.findEnd(last) : findEndOfLine(before.findEnd(last));
+        String prefix = isFlow(sequence) ? ", " : detectLineBreak() + readItemPrefix(last);
         return applyFirstValidEdit(
                 expected,
                 value,
-                listQuotingCandidates(value, last.style(), last.value()),
+                listQuotingCandidates(value, last.getScalarStyle(), last.getValue()),
                 candidate -> text.substring(0, at) + prefix + candidate + text.substring(at));
     }
 
-    ParsedYamlDocument append(YamlNode.Mapping mapping, String key, String value) throws MemberConfigException {
+    ParsedYamlDocument append(MappingNode mapping, String key, String value) throws MemberConfigException {
         rejectAnchorsAndTags(mapping);
-        if (mapping.flow() || mapping.entries().isEmpty()) {
-            throw mapping.createError("keys can only be added to a non-empty YAML mapping in block style");
+        if (isFlow(mapping) || mapping.getValue().isEmpty()) {
+            throw createError(mapping, "keys can only be added to a non-empty YAML mapping in block style");
         }
-        YamlNode.Entry last = mapping.entries().getLast();
-        List<ParserEventData> expected = new ArrayList<>(before.content());
-        expected.addAll(mapping.position().lastEvent(), List.of(createScalarEvent(key), createScalarEvent(value)));
-        int at = findEndOfLine(findEndOfContent(last.value()));
-        String indent = " ".repeat(findColumn(last.key()));
+        NodeTuple last = mapping.getValue().getLast();
+        var expected =
+                describeEdit(mapping, content -> content.addAll(List.of(describeScalar(key), describeScalar(value))));
+        int at = findEndOfLine(findEndOfContent(last.getValueNode()));
+        String indent = " ".repeat(findColumn(last.getKeyNode()));
         return applyFirstValidEdit(
                 expected,
                 value,
@@ -92,26 +99,24 @@ final class YamlEditor {
      *
      * @param lines the lines of the new item in block style, without the dash
      */
-    ParsedYamlDocument appendItem(YamlNode.Mapping parent, String key, List<String> lines)
-            throws MemberConfigException {
-        List<ParsedYamlDocument.ParserEventData> expected = new ArrayList<>(before.content());
-        Optional<YamlNode> existing = parent.findWithoutResolvingAlias(key);
+    ParsedYamlDocument appendItem(MappingNode parent, String key, List<String> lines) throws MemberConfigException {
+        List<Object> expected;
+        Optional<Node> existing = find(parent, key);
         String after;
-        if (existing.isEmpty() && !parent.flow()) {
+        if (existing.isEmpty() && !isFlow(parent)) {
             rejectAnchorsAndTags(parent);
             List<String> added = new ArrayList<>(List.of(key + ":"));
             added.addAll(formatItem(lines));
-            expected.addAll(parent.position().lastEvent(), parseCollectionContents(added));
-            after = insertAfter(parent, findColumn(parent.entries().getLast().key()), added);
-        } else if (existing.orElse(parent) instanceof YamlNode.Sequence list && !list.flow()) {
+            expected = describeAddition(parent, added);
+            after = insertAfter(parent, findColumn(parent.getValue().getLast().getKeyNode()), added);
+        } else if (existing.orElse(parent) instanceof SequenceNode list && !isFlow(list)) {
             rejectAnchorsAndTags(list);
-            expected.addAll(list.position().lastEvent(), parseCollectionContents(formatItem(lines)));
-            int dash = text.lastIndexOf('-', list.items().getFirst().position().start() - 1);
+            expected = describeAddition(list, formatItem(lines));
+            int dash = text.lastIndexOf('-', before.findStart(list.getValue().getFirst()) - 1);
             after = insertAfter(list, dash - findStartOfLine(dash), formatItem(lines));
         } else {
-            throw new MemberConfigException("line "
-                    + existing.orElse(parent).position().line() + ": items can be added to " + key
-                    + " only if it is a list in block style");
+            throw createError(
+                    existing.orElse(parent), "items can be added to " + key + " only if it is a list in block style");
         }
         return parseAndVerifyEditedDocument(after, expected)
                 .orElseThrow(
@@ -124,18 +129,17 @@ final class YamlEditor {
         return item;
     }
 
-    /**
-     * Returns the YAML parser events for the contents of a list or mapping, without the enclosing stream, document and
-     * collection events.
-     */
-    private static List<ParsedYamlDocument.ParserEventData> parseCollectionContents(List<String> lines)
-            throws MemberConfigException {
-        List<ParsedYamlDocument.ParserEventData> events =
-                ParsedYamlDocument.parse(String.join("\n", lines)).content();
-        return events.subList(3, events.size() - 3);
+    /** Returns the content that the document has once the items or entries in the lines are added to a collection. */
+    private List<Object> describeAddition(Node collection, List<String> lines) throws MemberConfigException {
+        var added = ParsedYamlDocument.parse(String.join("\n", lines)).describeContent();
+        return describeEdit(collection, content -> content.addAll(added.subList(1, added.size())));
     }
 
-    private String insertAfter(YamlNode node, int column, List<String> lines) {
+    private List<Object> describeEdit(Node edited, Consumer<List<Object>> edit) {
+        return before.describeContent(before.root(), edited, edit);
+    }
+
+    private String insertAfter(Node node, int column, List<String> lines) {
         StringBuilder added = new StringBuilder();
         lines.forEach(
                 line -> added.append(detectLineBreak()).repeat(' ', column).append(line));
@@ -143,81 +147,79 @@ final class YamlEditor {
         return text.substring(0, at) + added + text.substring(at);
     }
 
-    private int findColumn(YamlNode node) {
-        return node.position().start() - findStartOfLine(node.position().start());
+    private int findColumn(Node node) {
+        return before.findStart(node) - findStartOfLine(before.findStart(node));
     }
 
     /** Removes a scalar from a YAML sequence. In a block sequence, the entire line is removed. */
-    ParsedYamlDocument remove(YamlNode.Sequence sequence, int index) throws MemberConfigException {
+    ParsedYamlDocument remove(SequenceNode sequence, int index) throws MemberConfigException {
         rejectAnchorsAndTags(sequence);
-        YamlNode.Scalar item = requireEditable(sequence.items().get(index));
-        List<ParserEventData> expected = new ArrayList<>(before.content());
-        expected.remove(item.position().firstEvent());
-        int from = item.position().start();
-        int to = item.position().end();
-        if (!sequence.flow()) {
+        ScalarNode item = requireEditable(sequence.getValue().get(index));
+        var expected = describeEdit(sequence, content -> content.remove(index + 1));
+        int from = before.findStart(item);
+        int to = before.findEnd(item);
+        if (!isFlow(sequence)) {
             readItemPrefix(item);
             from = findStartOfLine(from);
             to = findStartOfNextLine(item);
             if (to == text.length() && !text.endsWith("\n") && from > 0) {
                 from -= detectLineBreak().length();
             }
-        } else if (index + 1 < sequence.items().size()) {
-            to = sequence.items().get(index + 1).position().start();
+        } else if (index + 1 < sequence.getValue().size()) {
+            to = before.findStart(sequence.getValue().get(index + 1));
         } else if (index > 0) {
-            from = sequence.items().get(index - 1).position().end();
+            from = before.findEnd(sequence.getValue().get(index - 1));
         }
         String after = text.substring(0, from) + text.substring(to);
         return parseAndVerifyEditedDocument(after, expected)
-                .orElseThrow(() -> item.createError("cannot safely remove '" + item.value() + "' from the YAML list"));
+                .orElseThrow(
+                        () -> createError(item, "cannot safely remove '" + item.getValue() + "' from the YAML list"));
     }
 
-    private static ParserEventData createScalarEvent(String value) {
-        return new ParserEventData(Event.ID.Scalar, value, Optional.empty(), Optional.empty());
+    private static List<Object> describeScalar(String value) {
+        return List.of(NodeType.SCALAR, value);
     }
 
-    private YamlNode.Scalar requireEditable(YamlNode node) throws MemberConfigException {
+    private ScalarNode requireEditable(Node node) throws MemberConfigException {
         rejectAnchorsAndTags(node);
 
-        if (!(node instanceof YamlNode.Scalar scalar)) {
-            throw node.createError("expected a string, not a list or mapping, as the YAML value to edit");
+        if (!(node instanceof ScalarNode scalar)) {
+            throw createError(node, "expected a string, not a list or mapping, as the YAML value to edit");
         }
-        if (scalar.style() == ScalarStyle.LITERAL || scalar.style() == ScalarStyle.FOLDED) {
-            throw node.createError("a block scalar (| or >) cannot be edited safely");
+        if (scalar.getScalarStyle() == ScalarStyle.LITERAL || scalar.getScalarStyle() == ScalarStyle.FOLDED) {
+            throw createError(node, "a block scalar (| or >) cannot be edited safely");
         }
-        if (TEMPLATE.matcher(scalar.value()).find()) {
-            throw node.createError("'" + scalar.value() + "' contains a template expression");
+        if (TEMPLATE.matcher(scalar.getValue()).find()) {
+            throw createError(node, "'" + scalar.getValue() + "' contains a template expression");
         }
         return scalar;
     }
 
     /** Rejects an edit inside a YAML node with an anchor, because the edit would also change every alias. */
-    private void rejectAnchorsAndTags(YamlNode node) throws MemberConfigException {
-        rejectAnchorsAndTags(before.root(), node.position());
+    private void rejectAnchorsAndTags(Node node) throws MemberConfigException {
+        rejectAnchorsAndTags(before.root(), node, false);
     }
 
-    private static void rejectAnchorsAndTags(YamlNode outer, YamlNode.Position edited) throws MemberConfigException {
-        YamlNode.Position position = outer.position();
-        if (position.firstEvent() > edited.lastEvent() || position.lastEvent() < edited.firstEvent()) {
+    /** Visits the nodes around the edited node, and all nodes inside it. */
+    private void rejectAnchorsAndTags(Node node, Node edited, boolean isInside) throws MemberConfigException {
+        if (!isInside
+                && (before.findStart(node) > before.findStart(edited)
+                        || before.findEnd(node) < before.findEnd(edited))) {
             return;
         }
-        if (position.hasAnchorOrTag()) {
-            throw outer.createError("cannot edit a node that has an anchor, alias or tag, because the edit could affect"
-                    + " other parts of the document");
+        if (before.hasAnchorOrTag(node)) {
+            throw createError(
+                    node,
+                    "cannot edit a node that has an anchor, alias or tag, because the edit could affect"
+                            + " other parts of the document");
         }
-        if (outer instanceof YamlNode.Sequence sequence) {
-            for (YamlNode item : sequence.items()) {
-                rejectAnchorsAndTags(item, edited);
-            }
-        } else if (outer instanceof YamlNode.Mapping mapping) {
-            for (YamlNode.Entry entry : mapping.entries()) {
-                rejectAnchorsAndTags(entry.value(), edited);
-            }
+        for (Node child : listChildren(node)) {
+            rejectAnchorsAndTags(child, edited, isInside || node.equals(edited));
         }
     }
 
     private static ParsedYamlDocument applyFirstValidEdit(
-            List<ParserEventData> expected, String value, List<String> candidates, UnaryOperator<String> edit)
+            List<Object> expected, String value, List<String> candidates, UnaryOperator<String> edit)
             throws MemberConfigException {
         EtcdArguments.requireValidFlagValue(value);
         for (String candidate : candidates) {
@@ -229,11 +231,10 @@ final class YamlEditor {
         throw new MemberConfigException("cannot safely write the value '" + value + "' to the YAML document");
     }
 
-    private static Optional<ParsedYamlDocument> parseAndVerifyEditedDocument(
-            String after, List<ParserEventData> expected) {
+    private static Optional<ParsedYamlDocument> parseAndVerifyEditedDocument(String after, List<Object> expected) {
         try {
             return Optional.of(ParsedYamlDocument.parse(after))
-                    .filter(changed -> changed.content().equals(expected));
+                    .filter(changed -> changed.describeContent().equals(expected));
         } catch (MemberConfigException broken) {
             // This quoting style produced invalid YAML. The caller tries the next style.
             return Optional.empty();
@@ -241,19 +242,18 @@ final class YamlEditor {
     }
 
     /** Returns the indentation and dash that precede a list item on its line. */
-    private String readItemPrefix(YamlNode.Scalar item) throws MemberConfigException {
-        String prefix = text.substring(
-                findStartOfLine(item.position().start()), item.position().start());
+    private String readItemPrefix(ScalarNode item) throws MemberConfigException {
+        String prefix = text.substring(findStartOfLine(before.findStart(item)), before.findStart(item));
         if (!DASH.matcher(prefix).matches()) {
-            throw item.createError("the YAML list must have one item per line");
+            throw createError(item, "the YAML list must have one item per line");
         }
         return prefix;
     }
 
-    private int findStartOfNextLine(YamlNode.Scalar item) throws MemberConfigException {
-        Matcher rest = REST_OF_LINE.matcher(text).region(item.position().end(), text.length());
+    private int findStartOfNextLine(ScalarNode item) throws MemberConfigException {
+        Matcher rest = REST_OF_LINE.matcher(text).region(before.findEnd(item), text.length());
         if (!rest.lookingAt()) {
-            throw item.createError("unexpected text after '" + item.value() + "' on the same line");
+            throw createError(item, "unexpected text after '" + item.getValue() + "' on the same line");
         }
         return rest.end();
     }
@@ -262,17 +262,14 @@ final class YamlEditor {
      * Returns the end offset of a YAML node's last scalar. The parser's own end offset is not used, because for a block
      * collection it is the start of the next node.
      */
-    private static int findEndOfContent(YamlNode node) {
-        return switch (node) {
-            case YamlNode.Mapping mapping
-            when !mapping.flow() && !mapping.entries().isEmpty() ->
-                findEndOfContent(mapping.entries().getLast().value());
-            case YamlNode.Sequence sequence
-            when !sequence.flow() && !sequence.items().isEmpty() ->
-                findEndOfContent(sequence.items().getLast());
-            case YamlNode.Mapping _, YamlNode.Sequence _, YamlNode.Scalar _, YamlNode.Alias _ ->
-                node.position().end();
-        };
+    private int findEndOfContent(Node node) {
+        return node instanceof CollectionNode<?> collection && !isFlow(collection)
+                ? findEndOfContent(listChildren(node).getLast())
+                : before.findEnd(node);
+    }
+
+    private static boolean isFlow(CollectionNode<?> collection) {
+        return collection.getFlowStyle() == FlowStyle.FLOW;
     }
 
     private int findStartOfLine(int index) {

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.encryption;
 
 import com.google.protobuf.ByteString;
+import dev.runbook.etcd.config.KubernetesYaml;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -19,9 +20,8 @@ import org.bouncycastle.crypto.engines.XSalsa20Engine;
 import org.bouncycastle.crypto.macs.Poly1305;
 import org.bouncycastle.crypto.params.KeyParameter;
 import org.bouncycastle.crypto.params.ParametersWithIV;
-import tools.jackson.core.JacksonException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * The keys of an API server's EncryptionConfiguration, by provider and name. The content of the file is secret. The
@@ -56,10 +56,12 @@ public final class EncryptionConfiguration {
     public static EncryptionConfiguration parse(String text) {
         JsonNode tree;
         try {
-            tree = YAMLMapper.shared().readTree(text);
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException("the encryption configuration is not valid YAML (line "
-                    + e.getLocation().getLineNr() + ")");
+            tree = KubernetesYaml.readTree(text);
+        } catch (YamlEngineException e) {
+            throw new IllegalArgumentException("the encryption configuration is not valid YAML"
+                    + KubernetesYaml.findLine(e)
+                            .map(line -> " (line " + line + ")")
+                            .orElse(""));
         }
         if (!tree.path("resources").isArray()) {
             throw new IllegalArgumentException(

@@ -8,6 +8,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.interfaces.ECPrivateKey;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,18 @@ class PemKeyTest {
     @BeforeEach
     void requireOpenssl() {
         LocalBinaries.require("openssl");
+    }
+
+    /** The kubelet keeps its certificate and its key in one file, which Go accepts for both. */
+    @Test
+    void matchesCertificateAndKeyThatShareOneFile() throws Exception {
+        TestPki pki = new TestPki(directory);
+        pki.openssl("req -x509 -newkey ed25519 -nodes -subj /CN=node -keyout node.key -out node.crt");
+        for (var both :
+                List.of(text(pki, "node.crt") + text(pki, "node.key"), text(pki, "node.key") + text(pki, "node.crt"))) {
+            assertThat(PemCertificates.parse(both).certificates()).hasSize(1);
+            assertThat(KeyPairValidator.findMismatch(both, both)).isEmpty();
+        }
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.runbook.etcd.config.MemberConfig.ClientTls;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -12,8 +11,7 @@ import org.junit.jupiter.api.Test;
 class MemberConfigTest {
     @Test
     void resolvesHostPathsOfKubeadmMember() throws Exception {
-        MemberConfig member = MemberConfig.fromManifest(
-                "/etc/kubernetes/manifests/etcd.yaml", StaticPodManifest.parse(SampleManifests.KUBEADM));
+        MemberConfig member = MemberConfig.fromManifest(StaticPodManifest.parse(SampleManifests.KUBEADM));
 
         assertThat(member.name()).isEqualTo("cp1");
         assertThat(member.dataDir()).isEqualTo("/srv/etcd");
@@ -31,10 +29,10 @@ class MemberConfigTest {
 
     @Test
     void readsPodFlagsAndEnvironmentVariables() throws Exception {
-        MemberConfig member = MemberConfig.fromManifest("/m", StaticPodManifest.parse(SampleManifests.HANDWRITTEN));
+        MemberConfig member = MemberConfig.fromManifest(StaticPodManifest.parse(SampleManifests.HANDWRITTEN));
 
         assertThat(member.dataDir()).isEqualTo("/data/etcd/etcd");
-        assertThat(member.initialClusterState()).contains("existing");
+        assertThat(member.flags()).containsEntry("initial-cluster-state", "existing");
         assertThat(member.clientTls()).isEmpty();
         assertThat(member.initialAdvertisePeerUrls()).containsExactly("http://localhost:2380");
     }
@@ -49,7 +47,9 @@ class MemberConfigTest {
             ExecStart=/usr/bin/etcd --name=flag
             """);
         MemberConfig member = MemberConfig.fromSystemd(
-                "etcd.service", unit, Map.of("/etc/default/etcd", EnvironmentFile.parse("""
+                "etcd.service",
+                unit,
+                Map.of("/etc/default/etcd", EnvironmentFile.parse("""
                     ETCD_INITIAL_CLUSTER_STATE=existing
                     ETCD_WAL_DIR=/wal
                     ETCD_DATA_DIR=
@@ -58,19 +58,19 @@ class MemberConfigTest {
                     ETCD_CERT_FILE=/pki/server.crt
                     ETCD_KEY_FILE=/pki/server.key
                     ETCD_CLIENT_CERT_AUTH=true
-                    """)), Optional.empty());
+                    """)),
+                Optional.empty(),
+                Optional.empty());
 
         assertThat(member.name()).isEqualTo("flag");
-        assertThat(member.initialClusterState()).contains("existing");
+        assertThat(member.flags()).containsEntry("initial-cluster-state", "existing");
         assertThat(member.dataDir()).isEqualTo("flag.etcd");
         assertThat(member.walDir()).contains("/wal");
         assertThat(member.clientTls())
                 .contains(new ClientTls(
                         Optional.of("/pki/ca.crt"),
                         Optional.of(new ClientTls.ClientCertificateFiles("/pki/server.crt", "/pki/server.key"))));
-        assertThat(member.source())
-                .isEqualTo(new EtcdConfigSource.SystemdService(
-                        "etcd.service", List.of("/etc/default/etcd", "/etc/missing"), Optional.empty()));
+        assertThat(member.isStaticPod()).isFalse();
     }
 
     @Test
@@ -87,13 +87,15 @@ class MemberConfigTest {
             """);
 
         assertThat(MemberConfig.findConfigFilePath(unit, Map.of())).contains("/etc/etcd/etcd.yml");
-        MemberConfig member = MemberConfig.fromSystemd("etcd.service", unit, Map.of(), Optional.of(file));
+        MemberConfig member =
+                MemberConfig.fromSystemd("etcd.service", unit, Map.of(), Optional.of(file), Optional.empty());
         assertThat(member.name()).isEqualTo("default");
         assertThat(member.dataDir()).isEqualTo("/data");
         assertThat(member.clientTls()).contains(new ClientTls(Optional.empty(), Optional.empty()));
         assertThat(member.flags()).containsEntry("peer-cert-file", "/pki/peer.crt");
         assertThatExceptionOfType(MemberConfigException.class)
-                .isThrownBy(() -> MemberConfig.fromSystemd("etcd.service", unit, Map.of(), Optional.empty()))
+                .isThrownBy(() ->
+                        MemberConfig.fromSystemd("etcd.service", unit, Map.of(), Optional.empty(), Optional.empty()))
                 .withMessageContaining("/etc/etcd/etcd.yml");
         assertThat(file.withFlag("peer-cert-file", "/new")
                         .withFlag("data-dir", "/d2")

@@ -91,4 +91,25 @@ class SystemdUnitTest {
         assertThatExceptionOfType(MemberConfigException.class)
                 .isThrownBy(() -> SystemdUnit.parseSystemctlShowOutput("ExecStart=\n"));
     }
+
+    /** The properties and the arguments were recorded from systemd 252 and 257, which agree. */
+    @Test
+    void expandsCommandAsSystemdDoes() throws Exception {
+        var unit = SystemdUnit.parseSystemctlShowOutput("""
+            ExecStart={ path=/usr/bin/printf ; argv[]=/usr/bin/printf --cert=${CERT} $CERT --raw=$CERT $ARGS $OPEN $ODD ${P} ${Q} ${R} ${S} $$X ; ignore_errors=no ; pid=0 }
+            Environment="P=\\$HOME and \\`x\\`" Q=a%%b "R=tab\\there" "S=it\\"s"
+            EnvironmentFiles=/etc/my dir/e1 (ignore_errors=no)
+            """);
+        var file = """
+            CERT="/etc/my pki/a.crt"
+            ARGS=--a="x y" --b='p q' --c=a\\\\ b --d=\\\\n --e=50%%
+            OPEN='--u="v w'
+            ODD='--k=a\\qb "--l=c\\"d" --m=\\'
+            """;
+
+        assertThat(String.join("|", unit.expandCommand(unit.readEnvironment(Map.of("/etc/my dir/e1", file)))))
+                .isEqualTo(
+                        "/usr/bin/printf|--cert=/etc/my pki/a.crt|/etc/my|pki/a.crt|--raw=$CERT|--a=x y|--b=p q|--c=a b|--d=n|--e=50%%"
+                                + "|--u=v w|--k=aqb|--l=c\"d|--m=|$HOME and `x`|a%%b|tab\there|it\"s|$X");
+    }
 }

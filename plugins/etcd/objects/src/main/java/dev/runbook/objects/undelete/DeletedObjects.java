@@ -1,6 +1,7 @@
 package dev.runbook.objects.undelete;
 
 import dev.runbook.api.model.CountFormatter;
+import dev.runbook.api.step.Durations;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.history.InferredHistory;
@@ -205,9 +206,7 @@ final class DeletedObjects implements ObjectSource {
     }
 
     private String formatAge(Instant time) {
-        long seconds = Math.max(0, Duration.between(time, now).toSeconds());
-        return (seconds < 120 ? seconds + " s" : seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h")
-                + " ago";
+        return Durations.describe(Duration.between(time, now)) + " ago";
     }
 
     private boolean isSelected(String key) {

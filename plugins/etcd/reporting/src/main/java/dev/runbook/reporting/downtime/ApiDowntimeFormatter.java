@@ -1,9 +1,9 @@
 package dev.runbook.reporting.downtime;
 
+import dev.runbook.api.step.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -14,9 +14,10 @@ public final class ApiDowntimeFormatter {
 
     /** Returns a one-sentence description of the estimated downtime, for display in a plan. */
     public static String format(EstimatedApiDowntime forecast) {
-        return "Estimated API downtime: " + Math.max(1, Math.round(toSeconds(forecast.length()))) + " s ("
+        return "Estimated API downtime: "
+                + Math.max(1, Math.round(forecast.length().toMillis() / 1000.0)) + " s ("
                 + forecast.phases().entrySet().stream()
-                        .map(phase -> formatSeconds(phase.getValue()) + " "
+                        .map(phase -> Durations.describeInSeconds(phase.getValue()) + " "
                                 + phase.getKey().description())
                         .collect(Collectors.joining(", "))
                 + forecast.earlierRun()
@@ -28,25 +29,17 @@ public final class ApiDowntimeFormatter {
     public static List<String> format(
             Duration length, Map<ApiDowntimePhase, Duration> phases, Optional<EstimatedApiDowntime> forecast) {
         var lines = new ArrayList<String>();
-        lines.add("API downtime: " + formatSeconds(length)
-                + forecast.map(predicted -> " (estimated: " + formatSeconds(predicted.length()) + ")")
+        lines.add("API downtime: " + Durations.describeInSeconds(length)
+                + forecast.map(predicted -> " (estimated: " + Durations.describeInSeconds(predicted.length()) + ")")
                         .orElse(""));
         phases.forEach((phase, duration) -> lines.add("%9s  %s%s"
                 .formatted(
-                        formatSeconds(duration),
+                        Durations.describeInSeconds(duration),
                         phase.description(),
                         forecast.flatMap(predicted ->
                                         Optional.ofNullable(predicted.phases().get(phase)))
-                                .map(predicted -> " (" + formatSeconds(predicted) + ")")
+                                .map(predicted -> " (" + Durations.describeInSeconds(predicted) + ")")
                                 .orElse(""))));
         return List.copyOf(lines);
-    }
-
-    private static String formatSeconds(Duration time) {
-        return String.format(Locale.ROOT, "%.1f s", toSeconds(time));
-    }
-
-    private static double toSeconds(Duration time) {
-        return time.toMillis() / 1000.0;
     }
 }

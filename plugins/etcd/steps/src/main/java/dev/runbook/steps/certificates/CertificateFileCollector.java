@@ -5,6 +5,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.facts.CertificateFile;
 import dev.runbook.controlplane.facts.CertificateFile.CertificateRole;
 import dev.runbook.controlplane.facts.ClusterFacts;
+import dev.runbook.etcd.client.PemCertificates;
 import dev.runbook.transport.NodeSet;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -68,8 +69,8 @@ public final class CertificateFileCollector {
         var certificate = found.encoded().certificate();
         if (certificate.getBasicConstraints() >= 0
                 || controlPlaneCertificates.stream()
-                        .noneMatch(ca ->
-                                ca.getBasicConstraints() >= 0 && SigningCa.hasSignedCertificate(ca, certificate))) {
+                        .noneMatch(
+                                ca -> ca.getBasicConstraints() >= 0 && PemCertificates.isSignedBy(certificate, ca))) {
             return Optional.empty();
         }
         boolean copy = controlPlaneCertificates.stream()

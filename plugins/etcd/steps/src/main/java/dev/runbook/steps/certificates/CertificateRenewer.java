@@ -7,6 +7,7 @@ import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.step.ClusterFactRequest.CertificateRenewalRequest;
 import dev.runbook.etcd.client.EtcdClientException;
 import dev.runbook.etcd.client.KeyPairValidator;
+import dev.runbook.etcd.client.PemCertificates;
 import dev.runbook.etcd.client.PemKey;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
@@ -139,7 +140,7 @@ public final class CertificateRenewer {
     /** Finds the issuing CA by signature, not by name, so that a CA renews only certificates that it signed. */
     private Optional<SigningCa> findIssuer(X509Certificate certificate) {
         return signingCas.entrySet().stream()
-                .filter(each -> SigningCa.hasSignedCertificate(each.getKey(), certificate))
+                .filter(each -> PemCertificates.isSignedBy(certificate, each.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst();
     }

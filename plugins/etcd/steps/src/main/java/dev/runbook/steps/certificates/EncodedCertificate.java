@@ -1,11 +1,9 @@
 package dev.runbook.steps.certificates;
 
-import dev.runbook.cluster.facts.CertificateFactCollector;
 import dev.runbook.controlplane.facts.CertificateFile;
-import java.io.ByteArrayInputStream;
+import dev.runbook.etcd.client.PemCertificates;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -18,14 +16,14 @@ import java.util.stream.Stream;
 record EncodedCertificate(String text, X509Certificate certificate) {
     private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
     private static final String END = "-----END CERTIFICATE-----";
-    private static final Pattern PEM = Pattern.compile(BEGIN + "[^-]+" + END);
+
     private static final Pattern EMBEDDED = Pattern.compile("client-certificate-data\"?: *[\"']?([A-Za-z0-9+/=]+)");
 
     /** Returns all certificates in the text of a file. The list may be empty. */
     static List<EncodedCertificate> parseAll(String file) throws CertificateException {
         var found = new ArrayList<EncodedCertificate>();
         for (var text : Stream.concat(
-                        PEM.matcher(file).results().map(each -> each.group()),
+                        PemCertificates.BLOCK.matcher(file).results().map(each -> each.group()),
                         EMBEDDED.matcher(file).results().map(each -> each.group(1)))
                 .distinct()
                 .toList()) {
@@ -40,8 +38,7 @@ record EncodedCertificate(String text, X509Certificate certificate) {
         if (pem.contains("PRIVATE KEY")) {
             throw new CertificateException("client-certificate-data also contains a private key");
         }
-        return new EncodedCertificate(text, (X509Certificate) CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII))));
+        return new EncodedCertificate(text, PemCertificates.parse(pem).first());
     }
 
     private static String toPem(String text) throws CertificateException {
@@ -57,7 +54,7 @@ record EncodedCertificate(String text, X509Certificate certificate) {
     /** Returns the encoded text with another certificate in place of this one, keeping any chain that follows. */
     String replaceWith(X509Certificate other) throws CertificateException {
         var lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(other.getEncoded());
-        var pem = PEM.matcher(toPem(text)).replaceFirst(BEGIN + "\n" + lines + "\n" + END);
+        var pem = PemCertificates.BLOCK.matcher(toPem(text)).replaceFirst(BEGIN + "\n" + lines + "\n" + END);
         return text.startsWith(BEGIN)
                 ? pem
                 : Base64.getEncoder().encodeToString(pem.getBytes(StandardCharsets.US_ASCII));
@@ -100,8 +97,7 @@ record EncodedCertificate(String text, X509Certificate certificate) {
                 role,
                 certificate.getSubjectX500Principal().getName(),
                 certificate.getIssuerX500Principal().getName(),
-                CertificateFactCollector.readSubjectAlternativeNames(certificate)
-                        .orElse(List.of()),
+                PemCertificates.findNames(certificate).orElse(List.of()),
                 certificate.getNotAfter().toInstant(),
                 certificate.getBasicConstraints() >= 0,
                 text,

@@ -41,15 +41,6 @@ final class SigningCa {
         this.key = key;
     }
 
-    static boolean hasSignedCertificate(X509Certificate ca, X509Certificate certificate) {
-        try {
-            certificate.verify(ca.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException signedByAnother) {
-            return false;
-        }
-    }
-
     /** Returns the certificate with a new serial number, a new validity period and the added SANs. */
     X509Certificate renew(X509Certificate old, Instant now, Duration validity, List<String> addedSans)
             throws GeneralSecurityException {

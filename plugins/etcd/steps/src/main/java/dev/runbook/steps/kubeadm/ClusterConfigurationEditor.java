@@ -1,6 +1,7 @@
 package dev.runbook.steps.kubeadm;
 
 import dev.runbook.etcd.config.HostMount;
+import dev.runbook.etcd.config.KubernetesYaml;
 import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.startup.EtcdFlagChanges;
 import dev.runbook.etcd.config.startup.EtcdVersion;
@@ -14,7 +15,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.StreamDataWriter;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.common.FlowStyle;
@@ -64,9 +64,7 @@ final class ClusterConfigurationEditor {
     static ClusterConfigurationEditor parse(String text) throws MemberConfigException {
         Optional<Node> document;
         try {
-            // snakeyaml-engine 3.0.1 fails if its buffer ends inside a surrogate pair.
-            var settings = LoadSettings.builder().setParseComments(true).setBufferSize(text.length() + 1);
-            document = new Compose(settings.build()).composeString(text);
+            document = new Compose(KubernetesYaml.createSettings(text, true)).composeString(text);
         } catch (YamlEngineException e) {
             // Omit the YAML parser's error message, because it quotes the input, which may contain secrets.
             throw new MemberConfigException("the ClusterConfiguration is not valid YAML");

@@ -361,8 +361,7 @@ public final class EtcdConfigEditor {
         var manifest = StaticPodManifest.parse(text, ANY_NODE);
         var version = EtcdVersion.fromImage(manifest.image());
         checkFlagsSupported(flags, version);
-        checkEffectiveFlagValues(
-                flags, MemberConfig.fromManifest(directory.path() + "/" + directory.fileName(ETCD), manifest));
+        checkEffectiveFlagValues(flags, MemberConfig.fromManifest(manifest));
         return text;
     }
 

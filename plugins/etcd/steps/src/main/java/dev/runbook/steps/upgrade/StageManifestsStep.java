@@ -324,7 +324,7 @@ public final class StageManifestsStep extends ControlPlaneStep<StageManifestsSte
 
         private MemberConfig parseMember(String manifest) throws MemberConfigException {
             var node = new DownwardApiFields(Optional.of(context.host()), Optional.of("127.0.0.1"));
-            return MemberConfig.fromManifest(directory.fileName(ETCD), StaticPodManifest.parse(manifest, node));
+            return MemberConfig.fromManifest(StaticPodManifest.parse(manifest, node));
         }
 
         private static String describeMemberIdentity(MemberConfig member) {

@@ -7,20 +7,20 @@ import dev.runbook.backup.store.BackupStoreException.FailureKind;
 import dev.runbook.backup.store.ObjectNameValidator;
 import dev.runbook.backup.store.ObjectUpload;
 import dev.runbook.backup.store.StoredObject;
+import dev.runbook.etcd.client.PemCertificates;
+import dev.runbook.transport.shell.TunnelledHttpClient;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -209,20 +209,10 @@ public final class S3Store implements BackupStore {
     }
 
     private static TrustManager[] loadTrustManagers(Path file) throws BackupStoreException {
-        try (var pem = Files.newInputStream(file)) {
-            var store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-                store.setCertificateEntry("ca" + store.size(), certificate);
-            }
-            if (store.size() == 0) {
-                throw createInvalidCaFileException(file, "the file contains no certificates");
-            }
-            var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(store);
-            return factory.getTrustManagers();
-        } catch (BackupStoreException e) {
-            throw e;
+        try {
+            return TunnelledHttpClient.createTrustManagers(
+                    PemCertificates.parse(Files.readString(file, StandardCharsets.ISO_8859_1))
+                            .certificates());
         } catch (IOException | GeneralSecurityException e) {
             throw createInvalidCaFileException(file, String.valueOf(e.getMessage()));
         }

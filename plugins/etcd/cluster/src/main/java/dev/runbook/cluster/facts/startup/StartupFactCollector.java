@@ -7,7 +7,6 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.controlplane.action.ControlPlaneQuery;
 import dev.runbook.controlplane.configuration.HostResources;
-import dev.runbook.controlplane.configuration.UnitCommandLine;
 import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.EncryptionConfigFile;
 import dev.runbook.controlplane.facts.ManifestDirectory;
@@ -19,6 +18,7 @@ import dev.runbook.controlplane.staticpod.FilePathFlags;
 import dev.runbook.controlplane.staticpod.PodPrerequisiteFinder;
 import dev.runbook.controlplane.staticpod.PrerequisiteCollector;
 import dev.runbook.etcd.client.KeyPairValidator;
+import dev.runbook.etcd.config.SystemdUnit;
 import dev.runbook.transport.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +98,9 @@ public final class StartupFactCollector {
                 .sorted(Comparator.comparing(SystemdUnitFacts::unit))
                 .toList();
         var texts = readTextFiles(running.stream()
-                .flatMap(unit -> new UnitCommandLine(unit).listEnvironmentFiles().stream())
+                .flatMap(unit -> SystemdUnit.tryParseSystemctlShowOutput(unit.formatProperties()).stream())
+                .flatMap(service -> service.environmentFiles().stream())
+                .map(SystemdUnit.EnvironmentFileReference::path)
                 .toList());
         running.forEach(unit -> new SystemdUnitPrerequisiteFinder(unit)
                 .add(
@@ -260,15 +262,18 @@ public final class StartupFactCollector {
                 // executes daemon-reload.
                 needs.addPath(component, StartupRequirement.RequiredFileType.PLAIN_FILE, fragment, Optional.empty());
             }
-            var command = new UnitCommandLine(unit);
-            command.listRequiredEnvironmentFiles()
-                    .forEach(path -> needs.addPath(
-                            component, StartupRequirement.RequiredFileType.PLAIN_FILE, path, Optional.empty()));
-            var arguments = command.expandArguments(texts);
+            var service = SystemdUnit.tryParseSystemctlShowOutput(unit.formatProperties());
+            service.stream()
+                    .flatMap(found -> found.environmentFiles().stream())
+                    .filter(file -> !file.optional())
+                    .forEach(file -> needs.addPath(
+                            component, StartupRequirement.RequiredFileType.PLAIN_FILE, file.path(), Optional.empty()));
+            var arguments = service.map(found -> found.expandCommand(found.readEnvironment(texts)))
+                    .orElse(List.of());
             // If a wrapper such as nice or numactl starts the component, the component's own binary is also a
             // prerequisite.
             Stream.concat(
-                            command.findBinary().stream(),
+                            arguments.stream().limit(1),
                             arguments.stream()
                                     .filter(argument -> argument.startsWith("/") && argument.endsWith("/" + component)))
                     .forEach(path -> needs.addPath(

@@ -165,7 +165,7 @@ class StartupFactCollectorTest {
                         "ExecStart",
                                 "{ path=" + directory + "/nice ; argv[]=nice -n 5 /none/kube-apiserver $ARGS"
                                         + " --tls-cert-file=${CERT} ; ignore_errors=no ; start_time=[n/a] }",
-                        "Environment", "CERT=/none/tls.crt"),
+                        "Environment", "\"CERT=/none/my pki/tls.crt\""),
                 false);
         assertThat(findMissing(Optional.empty(), unit).keySet())
                 .containsExactlyInAnyOrder(
@@ -173,7 +173,7 @@ class StartupFactCollectorTest {
                         "kube-apiserver /none/env",
                         "kube-apiserver /none/kube-apiserver",
                         "kube-apiserver /none/ca.crt",
-                        "kube-apiserver /none/tls.crt");
+                        "kube-apiserver /none/my pki/tls.crt");
     }
 
     /** Tests the probe that checks the startup prerequisites again at run time. */
