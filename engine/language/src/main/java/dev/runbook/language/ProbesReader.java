@@ -109,7 +109,11 @@ record ProbesReader(Mapping runbook, StepParameterBinder binder, Consumer<Proble
                         .filter(field -> !field.name().equals("hosts"))
                         .toList());
         var call = binder.bindStepInvocation(
-                        new ProbeType(), List.of(), new MappingEntry(entry.key(), parameters), resolver.templates(), 0)
+                        new ProbeType(),
+                        new ProbeType()::declarePreAndPostconditions,
+                        new MappingEntry(entry.key(), parameters),
+                        resolver.templates(),
+                        0)
                 .map(bound -> bound.withEnvironment(environment));
         if (call.isPresent() && call.get().references().stream().anyMatch(name -> name.startsWith("probes."))) {
             problems.accept(Problem.at(

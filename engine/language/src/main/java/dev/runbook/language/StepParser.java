@@ -2,7 +2,9 @@ package dev.runbook.language;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Catalog;
-import dev.runbook.api.step.StepConditionsRule;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
+import dev.runbook.api.step.StepType;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.formats.yaml.YamlValue;
@@ -21,6 +23,7 @@ import dev.runbook.language.expression.ExpressionCompiler;
 import dev.runbook.language.expression.ExpressionTemplateParser;
 import dev.runbook.language.expression.ExpressionType;
 import dev.runbook.language.expression.JinjaSyntaxDetector;
+import dev.runbook.language.lint.LintRuleSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -165,10 +168,18 @@ record StepParser(
                 : catalog.find(types.getFirst().name())
                         .flatMap(type -> binder.bindStepInvocation(
                                 type,
-                                catalog.extensions(StepConditionsRule.class),
+                                parameters -> declareConditions(type, parameters),
                                 ParameterKeywords.mergeIntoParameters(type, types.getFirst(), mapping, problems),
                                 resolver.templates(),
                                 index));
+    }
+
+    private StepConditions declareConditions(StepType<?> type, RawStepParameter parameters) {
+        var conditions = type.declarePreAndPostconditions(parameters);
+        for (var rules : catalog.extensions(LintRuleSet.class)) {
+            conditions = rules.adjustConditions(type, parameters, conditions);
+        }
+        return conditions;
     }
 
     private void reportUnknownKey(MappingEntry entry) {

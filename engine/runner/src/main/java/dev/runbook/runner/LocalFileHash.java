@@ -1,13 +1,12 @@
 package dev.runbook.runner;
 
+import dev.runbook.api.model.Sha256;
 import dev.runbook.runtime.journal.RunEvent;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,15 +29,13 @@ public final class LocalFileHash {
     }
 
     private static String computeSha256(List<Path> files) throws UsageException {
-        try (var out = new DigestOutputStream(OutputStream.nullOutputStream(), MessageDigest.getInstance("SHA-256"))) {
+        try (var out = new DigestOutputStream(OutputStream.nullOutputStream(), Sha256.newDigest())) {
             for (var file : files) {
                 Files.copy(file, out);
             }
             return HexFormat.of().formatHex(out.getMessageDigest().digest());
         } catch (IOException e) {
             throw new UsageException("cannot read " + files.getFirst() + ": " + e.getMessage());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this Java runtime", e);
         }
     }
 

@@ -4,13 +4,12 @@ import static dev.runbook.formats.crypto.BackupCryptoException.createInvalidKeyE
 
 import com.exceptionfactory.jagged.RecipientStanzaWriter;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
-import dev.runbook.api.model.SensitiveString;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The recipients who can decrypt a file: either the holders of age identities or anyone who knows a passphrase. */
+/** The recipients who can decrypt a file: the holders of age identities. */
 public final class AgeRecipients {
     private final List<RecipientStanzaWriter> writers;
 
@@ -25,10 +24,6 @@ public final class AgeRecipients {
             writers.add(createWriter(key.strip(), "recipient " + (writers.size() + 1)));
         }
         return new AgeRecipients(writers);
-    }
-
-    public static AgeRecipients fromPassphrase(SensitiveString passphrase) {
-        return new AgeRecipients(List.of(fileKey -> List.of(AgeScryptStanza.wrapFileKey(fileKey, passphrase))));
     }
 
     List<RecipientStanzaWriter> writers() {

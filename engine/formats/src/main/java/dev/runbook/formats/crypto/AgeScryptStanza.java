@@ -8,45 +8,23 @@ import com.exceptionfactory.jagged.framework.codec.CanonicalBase64;
 import com.exceptionfactory.jagged.framework.crypto.CipherKey;
 import com.exceptionfactory.jagged.framework.crypto.EncryptedFileKey;
 import com.exceptionfactory.jagged.framework.crypto.FileKeyDecryptorFactory;
-import com.exceptionfactory.jagged.framework.crypto.FileKeyEncryptorFactory;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.formats.crypto.BackupCryptoException.FailureKind;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
-import java.util.List;
 import org.bouncycastle.crypto.generators.SCrypt;
 
-/** The age header stanza that holds a passphrase-encrypted file key: {@code -> scrypt SALT WORK-FACTOR}. */
-final class AgeScryptStanza implements RecipientStanza {
+/** Reads the age header stanza that holds a passphrase-encrypted file key: {@code -> scrypt SALT WORK-FACTOR}. */
+final class AgeScryptStanza {
     static final String TYPE = "scrypt";
-
-    /** The scrypt work factor that age uses. Deriving a key with it takes about one second and 256 MB of memory. */
-    private static final int WORK_FACTOR = 18;
 
     /** The highest scrypt work factor that age accepts. Without a limit, a forged file could take hours to open. */
     private static final int MAX_WORK_FACTOR = 22;
 
-    private static final int SALT_LENGTH = 16;
     private static final int KEY_LENGTH = 32;
     private static final int BLOCK_SIZE = 8;
     private static final byte[] LABEL = "age-encryption.org/v1/scrypt".getBytes(UTF_8);
 
-    private final String salt;
-    private final byte[] body;
-
-    private AgeScryptStanza(String salt, byte[] body) {
-        this.salt = salt;
-        this.body = body;
-    }
-
-    static AgeScryptStanza wrapFileKey(FileKey fileKey, SensitiveString passphrase) throws GeneralSecurityException {
-        var salt = new byte[SALT_LENGTH];
-        new SecureRandom().nextBytes(salt);
-        var encrypted = new FileKeyEncryptorFactory()
-                .newFileKeyEncryptor()
-                .getEncryptedFileKey(fileKey, deriveKey(passphrase, salt, WORK_FACTOR));
-        return new AgeScryptStanza(CanonicalBase64.getEncoder().encodeToString(salt), encrypted.getEncoded());
-    }
+    private AgeScryptStanza() {}
 
     /** Decrypts the file key in an age scrypt stanza. Fails if the passphrase is wrong or the stanza is malformed. */
     static FileKey unwrapFileKey(RecipientStanza stanza, SensitiveString passphrase, String name)
@@ -87,20 +65,5 @@ final class AgeScryptStanza implements RecipientStanza {
         System.arraycopy(salt, 0, labelled, LABEL.length, salt.length);
         var text = passphrase.reveal().getBytes(UTF_8);
         return new CipherKey(SCrypt.generate(text, labelled, 1 << workFactor, BLOCK_SIZE, 1, KEY_LENGTH));
-    }
-
-    @Override
-    public String getType() {
-        return TYPE;
-    }
-
-    @Override
-    public List<String> getArguments() {
-        return List.of(salt, String.valueOf(WORK_FACTOR));
-    }
-
-    @Override
-    public byte[] getBody() {
-        return body.clone();
     }
 }

@@ -75,11 +75,7 @@ class AgeInteroperabilityTest {
     }
 
     @Test
-    void interoperatesWithAgePassphraseEncryption() throws IOException, InterruptedException {
-        encode(AgeRecipients.fromPassphrase(PASSPHRASE), "sealed");
-        runWithPassphrasePrompt("age -d -o opened.zst sealed");
-        runShell("zstd -q -d -c opened.zst | cmp - plain");
-
+    void decryptsFileThatAgeEncryptedWithPassphrase() throws IOException, InterruptedException {
         runWithPassphrasePrompt("age -p -o file plain");
         assertThat(decode("file", AgeDecryptionKeys.NONE.withPassphrase(PASSPHRASE)))
                 .isEqualTo(plain);

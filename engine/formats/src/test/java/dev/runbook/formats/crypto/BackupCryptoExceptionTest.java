@@ -47,7 +47,9 @@ class BackupCryptoExceptionTest {
 
     @Test
     void reportsMissingOrWrongPassphrase() throws IOException {
-        var encoded = AgeKey.encode(new byte[9], AgeRecipients.fromPassphrase(new SensitiveString("right")));
+        var encoded = ("age-encryption.org/v1\n-> scrypt " + "A".repeat(22) + " 18\n" + "A".repeat(43) + "\n--- "
+                        + "A".repeat(43) + "\n" + "x".repeat(64))
+                .getBytes(ISO_8859_1);
         assertThat(captureFailure(() -> read(encoded, KEY.identities())))
                 .startsWith("LOCKED: prod.db is encrypted with a passphrase, but none was provided");
         assertThat(captureFailure(

@@ -5,7 +5,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
-import dev.runbook.api.step.StepConditionsRule;
 import dev.runbook.api.step.StepType;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
@@ -20,23 +19,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** A step type and its parameters, which have been validated as far as possible without a host. */
 public final class StepInvocation<P extends Record> {
     private final StepType<P> type;
-    private final List<StepConditionsRule> rules;
+    private final Function<RawStepParameter, StepConditions> conditions;
     private final ParameterValue parameters;
     private final MappingEntry entry;
     private final InvocationEnvironment environment;
 
     StepInvocation(
             StepType<P> type,
-            List<StepConditionsRule> rules,
+            Function<RawStepParameter, StepConditions> conditions,
             ParameterValue parameters,
             MappingEntry entry,
             InvocationEnvironment environment) {
         this.type = type;
-        this.rules = rules;
+        this.conditions = conditions;
         this.parameters = parameters;
         this.entry = entry;
         this.environment = environment;
@@ -59,7 +59,11 @@ public final class StepInvocation<P extends Record> {
         var components = new ArrayList<>(StaticParameterConverter.extractRecordComponents(shape, parameters));
         components.set(index, inherited.with(components.get(index)).toParameter());
         return new StepInvocation<>(
-                type, rules, new ParameterValue.RecordParameter(shape, components, position()), entry, environment);
+                type,
+                conditions,
+                new ParameterValue.RecordParameter(shape, components, position()),
+                entry,
+                environment);
     }
 
     /** Returns the source position of the YAML key that names the step type, for error messages. */
@@ -105,12 +109,7 @@ public final class StepInvocation<P extends Record> {
 
     /** Returns the step's preconditions and effects, as far as they are known before facts are gathered. */
     public StepConditions resolvePreconditionsAndEffects(Map<String, Object> inputs) {
-        var known = resolveStaticParameters(inputs);
-        var conditions = type.declarePreAndPostconditions(known);
-        for (var rule : rules) {
-            conditions = rule.adjustConditions(type, known, conditions);
-        }
-        return conditions;
+        return conditions.apply(resolveStaticParameters(inputs));
     }
 
     public Set<Class<? extends PluginFacts>> requiredFacts(Map<String, Object> inputs) {

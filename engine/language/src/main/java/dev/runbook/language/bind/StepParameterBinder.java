@@ -1,7 +1,8 @@
 package dev.runbook.language.bind;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.StepConditionsRule;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepType;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.formats.yaml.YamlValue;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Binds YAML to the parameters of a step type, or to a single typed value. */
 public final class StepParameterBinder {
@@ -30,7 +32,7 @@ public final class StepParameterBinder {
     /** Parses and validates the parameters of a step. Returns empty after reporting an error. */
     public <P extends Record> Optional<StepInvocation<P>> bindStepInvocation(
             StepType<P> type,
-            List<StepConditionsRule> rules,
+            Function<RawStepParameter, StepConditions> conditions,
             MappingEntry entry,
             ExpressionTemplateParser templates,
             int step) {
@@ -41,7 +43,7 @@ public final class StepParameterBinder {
                 : environment;
         return new ParameterReader(Optional.of(templates), step, stepEnvironment, type.name(), problems)
                 .readRecord(shape, entry.value(), entry.key().position(), type.name())
-                .map(slot -> new StepInvocation<>(type, rules, slot, entry, stepEnvironment));
+                .map(slot -> new StepInvocation<>(type, conditions, slot, entry, stepEnvironment));
     }
 
     /** Adds the variables under the {@code environment} key of a runbook, block or include to the inherited ones. */

@@ -1,18 +1,31 @@
 package dev.runbook.language.lint;
 
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
+import dev.runbook.api.step.StepType;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** The lint rules of a plugin. A plugin declares its implementation in {@code META-INF/services}. */
 public interface LintRuleSet {
     /** Returns every rule that {@link #check} can report. */
-    List<RunbookLintRule> rules();
+    default List<RunbookLintRule> rules() {
+        return List.of();
+    }
 
     /** Reports the violations in any order. The linter sorts them and applies the runbook's {@code allow} entries. */
-    void check(LintScope scope, Consumer<LintFinding> findings);
+    default void check(LintScope scope, Consumer<LintFinding> findings) {}
 
     /** Returns whether a required step may select no host, because the inventory declares that there is none for the step. */
     default boolean canSelectNoHost(LintScope scope, LintTargetStep step) {
         return false;
+    }
+
+    /**
+     * Amends the conditions of another plugin's step, given those that its type and earlier rule sets have declared. For
+     * example, the plugin for a database can report that a {@code service} step stops the database.
+     */
+    default StepConditions adjustConditions(StepType<?> type, RawStepParameter parameters, StepConditions declared) {
+        return declared;
     }
 }

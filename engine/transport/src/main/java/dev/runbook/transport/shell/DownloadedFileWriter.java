@@ -1,8 +1,8 @@
 package dev.runbook.transport.shell;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.transport.LargeFileCopier;
-import dev.runbook.transport.shell.script.ScriptArguments;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -84,7 +84,7 @@ public final class DownloadedFileWriter {
 
     /** Returns the SHA-256 of the first {@code bytes} bytes of a file. */
     static String computeSha256(Path path, long bytes) throws IOException {
-        var digest = ScriptArguments.newSha256Digest();
+        var digest = Sha256.newDigest();
         LargeFileCopier.copy(path, 0, bytes, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
         return HexFormat.of().formatHex(digest.digest());
     }

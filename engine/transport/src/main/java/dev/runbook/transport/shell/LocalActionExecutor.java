@@ -7,11 +7,11 @@ import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.formats.crypto.DecodingStreams;
 import dev.runbook.transport.shell.TaskWatchdog.TaskStoppedException;
 import dev.runbook.transport.shell.result.ActionResultParser;
 import dev.runbook.transport.shell.result.FileChecksum;
-import dev.runbook.transport.shell.script.ScriptArguments;
 import dev.runbook.transport.shell.wire.Deadline;
 import dev.runbook.transport.shell.wire.ProgressOutputStream;
 import dev.runbook.transport.shell.wire.RemoteShellSession;
@@ -177,7 +177,7 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
     private Optional<String> receiveFile(
             TransferAction.FetchFile fetch, FileChecksum measure, Path part, LongConsumer onProgress)
             throws IOException, NodeUnreachableException, ShellDisconnectedException {
-        var digest = ScriptArguments.newSha256Digest();
+        var digest = Sha256.newDigest();
         try (var bytes = DecodingStreams.limitSize(
                         NodeFileReader.open(node, fetch.path()),
                         measure.size(),

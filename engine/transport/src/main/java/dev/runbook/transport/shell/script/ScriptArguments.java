@@ -1,9 +1,8 @@
 package dev.runbook.transport.shell.script;
 
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -55,15 +54,7 @@ public final class ScriptArguments {
     }
 
     public static String computeSha256(byte[] content) {
-        return HexFormat.of().formatHex(newSha256Digest().digest(content));
-    }
-
-    public static MessageDigest newSha256Digest() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this Java runtime", e);
-        }
+        return HexFormat.of().formatHex(Sha256.newDigest().digest(content));
     }
 
     public static List<String> concatArguments(List<String> start, List<String> rest) {

@@ -1,5 +1,6 @@
 package dev.runbook.controlplane.configuration;
 
+import dev.runbook.api.model.UrlHostFormatter;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,11 +32,7 @@ record NetworkEndpoint(String scheme, String host, int port) {
     }
 
     static Optional<InetAddress> parseAddress(String host) {
-        try {
-            return Optional.of(InetAddress.ofLiteral(host.equals("localhost") ? "127.0.0.1" : host));
-        } catch (IllegalArgumentException isName) {
-            return Optional.empty();
-        }
+        return UrlHostFormatter.parseAddress(host.equals("localhost") ? "127.0.0.1" : host);
     }
 
     static boolean isSameHost(String first, String second) {

@@ -1,7 +1,8 @@
 package dev.runbook.controlplane.facts;
 
+import static dev.runbook.api.model.UrlHostFormatter.parseAddress;
+
 import dev.runbook.api.model.HostQueryResult;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,14 +103,5 @@ public record ApiServerFacts(String starter, Map<String, String> flags, List<Str
 
     private static boolean isSameAddress(String one, String other) {
         return parseAddress(one).isPresent() && parseAddress(one).equals(parseAddress(other));
-    }
-
-    /** Parses an IP address literal without performing a DNS lookup. */
-    private static Optional<InetAddress> parseAddress(String text) {
-        try {
-            return Optional.of(InetAddress.ofLiteral(text));
-        } catch (IllegalArgumentException noAddress) {
-            return Optional.empty();
-        }
     }
 }

@@ -1,11 +1,11 @@
 package dev.runbook.etcd.client;
 
+import dev.runbook.api.model.Sha256;
 import dev.runbook.etcd.bbolt.MetaPage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
@@ -134,7 +134,7 @@ final class SnapshotTransfer {
     private static final class SnapshotChecksumVerifier {
         static final int TRAILER = 32;
 
-        private final MessageDigest digest = newSha256Digest();
+        private final MessageDigest digest = Sha256.newDigest();
 
         /** The last bytes of the snapshot received so far. They are not hashed yet because they may be the checksum. */
         private final byte[] held = new byte[TRAILER];
@@ -190,14 +190,6 @@ final class SnapshotTransfer {
 
         static EtcdClientException newDownloadException(String detail) {
             return new EtcdClientException(new EtcdClientException.SnapshotDownloadFailureReason(detail));
-        }
-
-        private static MessageDigest newSha256Digest() {
-            try {
-                return MessageDigest.getInstance("SHA-256");
-            } catch (NoSuchAlgorithmException impossible) {
-                throw new IllegalStateException("the SHA-256 algorithm is not available", impossible);
-            }
         }
     }
 }

@@ -25,11 +25,6 @@ public record ClusterId(long value) {
         return new ClusterId(MemberId.computeId(hashed.array()));
     }
 
-    /** Parses a hexadecimal cluster ID of at most 64 bits, or throws IllegalArgumentException. */
-    public static ClusterId parse(String hexadecimal) {
-        return new ClusterId(MemberId.parseHex("cluster ID", hexadecimal));
-    }
-
     @Override
     public String toString() {
         return Long.toHexString(value);

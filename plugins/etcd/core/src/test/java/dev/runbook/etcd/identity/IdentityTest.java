@@ -44,7 +44,7 @@ class IdentityTest {
         assertThat(new MemberId(-1)).isGreaterThan(new MemberId(1)).hasToString("ffffffffffffffff");
         assertThat(new MemberId(0xabc)).hasToString("abc").isEqualTo(MemberId.parse("ABC"));
         assertThatIllegalArgumentException().isThrownBy(() -> MemberId.parse("-1"));
-        assertThatIllegalArgumentException().isThrownBy(() -> ClusterId.parse("12345678901234567"));
+        assertThatIllegalArgumentException().isThrownBy(() -> MemberId.parse("12345678901234567"));
     }
 
     @Test

@@ -57,7 +57,7 @@ public final class BboltFileBuilder {
         file.writeBytes(buildMetaPage(0, next, highWater));
         file.writeBytes(buildMetaPage(1, next, highWater));
         file.writeBytes(pages.toByteArray());
-        file.writeBytes(computeSha256(file.toByteArray()));
+        file.writeBytes(Sha256.newDigest().digest(file.toByteArray()));
         return file.toByteArray();
     }
 
@@ -106,9 +106,5 @@ public final class BboltFileBuilder {
 
     private static ByteBuffer wrapInLittleEndianBuffer(byte[] bytes) {
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    private static byte[] computeSha256(byte[] bytes) {
-        return Sha256.newDigest().digest(bytes);
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.steps.certificates;
 
+import dev.runbook.api.model.UrlHostFormatter;
 import dev.runbook.controlplane.facts.CertificateFile;
 import dev.runbook.controlplane.step.ClusterFactRequest;
 import java.net.InetAddress;
@@ -26,11 +27,7 @@ record CertificateRenewalPolicy(ClusterFactRequest.CertificateRenewalRequest req
         if (!text.matches("((0|[1-9]\\d*)\\.){3}(0|[1-9]\\d*)|[0-9a-fA-F.]*:[0-9a-fA-F:.]+")) {
             return Optional.empty();
         }
-        try {
-            return Optional.of(InetAddress.ofLiteral(text));
-        } catch (IllegalArgumentException notAnAddress) {
-            return Optional.empty();
-        }
+        return UrlHostFormatter.parseAddress(text);
     }
 
     boolean isDueForRenewal(CertificateFile certificate, Instant now) {

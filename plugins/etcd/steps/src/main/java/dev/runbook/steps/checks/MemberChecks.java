@@ -1,5 +1,7 @@
 package dev.runbook.steps.checks;
 
+import static dev.runbook.api.model.UrlHostFormatter.parseAddress;
+
 import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.facts.CertificateFacts;
@@ -22,7 +24,6 @@ import dev.runbook.steps.shared.EtcdAuthChecks;
 import dev.runbook.steps.shared.EtcdServerBinary;
 import dev.runbook.steps.shared.MemberDiagnostics;
 import dev.runbook.steps.shared.SuggestedCommands;
-import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -353,13 +354,5 @@ final class MemberChecks {
                 || (certificateName.startsWith("*.")
                         && dot > 0
                         && certificateName.substring(1).equals(hostName.substring(dot)));
-    }
-
-    private static Optional<InetAddress> parseAddress(String text) {
-        try {
-            return Optional.of(InetAddress.ofLiteral(text));
-        } catch (IllegalArgumentException name) {
-            return Optional.empty();
-        }
     }
 }

@@ -35,7 +35,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -173,13 +172,15 @@ public final class EtcdConfigEditor {
         for (var replaced : changes.removed()) {
             if (onCommandLine.containsKey(replaced)) {
                 dropIn.removeFlag(replaced, variables);
-            } else if (!variables.getOrDefault(toVariableName(replaced), "").isEmpty()) {
+            } else if (!variables
+                    .getOrDefault(EtcdFlags.toVariableName(replaced), "")
+                    .isEmpty()) {
                 // Set the variable to an empty value, which etcd treats as unset.
                 edits.put(replaced, "");
             }
         }
         for (var flag : edits.entrySet()) {
-            var variable = toVariableName(flag.getKey());
+            var variable = EtcdFlags.toVariableName(flag.getKey());
             var holder = findFileForVariable(unit.environmentFiles(), files, variable);
             if (onCommandLine.containsKey(flag.getKey())) {
                 dropIn.setFlag(flag.getKey(), flag.getValue(), variables);
@@ -265,10 +266,6 @@ public final class EtcdConfigEditor {
     /** Returns whether the file is under /run. Such files are regenerated at every boot, so an edit would be lost. */
     private boolean isFileRegeneratedAtBoot(FileFacts file) {
         return context.facts().resolvePath(file.path()).startsWith("/run/");
-    }
-
-    public static String toVariableName(String flag) {
-        return "ETCD_" + flag.replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
     /** Creates the directories for a new systemd drop-in, and returns the backup directory for replaced files. */

@@ -36,7 +36,6 @@ import dev.runbook.steps.rolling.TargetEtcdVersion;
 import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.ControlPlaneStep;
-import dev.runbook.steps.shared.EtcdConfigEditor;
 import dev.runbook.steps.shared.EtcdServerBinary;
 import dev.runbook.steps.shared.SuggestedCommands;
 import java.nio.file.Path;
@@ -538,7 +537,7 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
          * empty for a command-line flag.
          */
         private Optional<String> findVariableOrConfigKey(String flag) {
-            var variable = EtcdConfigEditor.toVariableName(flag);
+            var variable = EtcdFlags.toVariableName(flag);
             var asFlag = "(?<![\\w-])--?" + Pattern.quote(flag) + "(?![\\w-])";
             return switch (member.source()) {
                 case MemberConfigSource.StaticPodSource(var manifest) ->
