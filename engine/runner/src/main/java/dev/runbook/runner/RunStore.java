@@ -42,11 +42,6 @@ public final class RunStore {
         return new RunStore(directory.toAbsolutePath());
     }
 
-    /** Returns the path of a log that belongs to no run. */
-    public Path logPath(String name) {
-        return directory.resolve(name + ".log");
-    }
-
     /** Returns the directory in which runs keep the decrypted files that they send to hosts. */
     public Path fetchedFilesDirectory() {
         return directory.resolve("fetched");

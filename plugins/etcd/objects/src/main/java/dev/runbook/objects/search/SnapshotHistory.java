@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -163,13 +162,6 @@ public final class SnapshotHistory implements AutoCloseable {
             notes.accept("Cannot cache the snapshot index in " + files.directory() + ": " + e);
         }
         return entries;
-    }
-
-    public Optional<ObjectIndexEntry> findIndexEntry(int position, String key)
-            throws IOException, InvalidSnapshotException {
-        var index = loadIndex(position);
-        int matchIndex = Collections.binarySearch(index, new ObjectIndexEntry(key, 0, 0, 0, ""), BY_KEY);
-        return matchIndex < 0 ? Optional.empty() : Optional.of(index.get(matchIndex));
     }
 
     /**

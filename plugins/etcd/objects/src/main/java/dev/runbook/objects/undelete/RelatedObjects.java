@@ -6,7 +6,6 @@ import dev.runbook.etcd.objects.RestoreStage;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.objects.UnstructuredObject;
 import dev.runbook.objects.search.ObjectIndexEntry;
-import dev.runbook.objects.search.SnapshotHistory;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -152,11 +151,6 @@ public final class RelatedObjects {
      * Decodes the Kubernetes object at an etcd key. Returns empty if the value is encrypted or corrupt, or does not
      * match the key.
      */
-    public static Optional<UnstructuredObject> readObject(SnapshotHistory history, int position, String key)
-            throws IOException, InvalidSnapshotException {
-        return readObject(new ObjectSource.InBackup(history, position), key);
-    }
-
     static Optional<UnstructuredObject> readObject(ObjectSource source, String key)
             throws IOException, InvalidSnapshotException {
         return UnstructuredObject.tryDecode(StoredObject.of(source.readValue(key)))

@@ -16,7 +16,6 @@ import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepPlan.FileDiff;
-import dev.runbook.controlplane.facts.ManifestDirectory;
 import dev.runbook.controlplane.facts.MemberConfigSource;
 import dev.runbook.controlplane.facts.MemberConfigSource.SystemdUnitSource;
 import dev.runbook.controlplane.facts.MemberFacts;
@@ -85,8 +84,7 @@ public final class EtcdConfigEditor {
 
     /** Applies an edit that sets the given flags to etcd's manifest, and validates the result as etcd would. */
     public void editEtcdManifest(TextEdit edit, Map<String, String> flags) throws MemberConfigException {
-        editManifest(
-                ETCD, text -> validateManifest(context.facts().manifests().orElseThrow(), edit.apply(text), flags));
+        editManifest(ETCD, text -> validateManifest(edit.apply(text), flags));
     }
 
     public void editMemberFlags(MemberConfigSource source, Map<String, String> flags) throws MemberConfigException {
@@ -353,8 +351,7 @@ public final class EtcdConfigEditor {
      * Parses an edited manifest as etcd would and checks that it has the given flags, so that planning rejects an edit
      * that prevents etcd from starting. Returns the unchanged text.
      */
-    private static String validateManifest(ManifestDirectory directory, String text, Map<String, String> flags)
-            throws MemberConfigException {
+    private static String validateManifest(String text, Map<String, String> flags) throws MemberConfigException {
         var manifest = StaticPodManifest.parse(text, ANY_NODE);
         var version = EtcdVersion.fromImage(manifest.image());
         checkFlagsSupported(flags, version);
