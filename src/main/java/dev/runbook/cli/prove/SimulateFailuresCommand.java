@@ -1,5 +1,7 @@
 package dev.runbook.cli.prove;
 
+import dev.runbook.api.step.Durations;
+import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.apply.PlanningProgressPrinter;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
@@ -8,7 +10,6 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.FactsFileOptions;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
-import dev.runbook.cli.snapshot.BackupDownloadCache;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.TemporaryDirectory;
@@ -68,7 +69,9 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         var connections = new ConnectionOptions().simulate(true).facts(factsOptions.factsFile());
         var terminal = reporting.terminal();
         var access = new BackupStoreConnector(new BackupKeyOptions(), connections);
-        var request = options.targetOptions().buildRequest().with(new BackupDownloadCache(terminal, access, scratch));
+        var request = options.targetOptions()
+                .buildRequest()
+                .with(new BackupDownloadCache(terminal::printNote, access, scratch, true));
         if (request.inventories().isEmpty()) {
             var shipped = ShippedFileLocator.installationDirectory().resolve("inventory");
             request = withInventoriesAndValues(
@@ -98,7 +101,7 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         if (!terminal.isJsonEnabled()) {
             terminal.printLines(new SimulationResultFormatter(terminal.style()).render(proof));
         }
-        terminal.printNote("%.1f s".formatted(elapsed.toMillis() / 1000.0));
+        terminal.printNote(Durations.describeInSeconds(elapsed));
     }
 
     private static RunbookLoadRequest withInventoriesAndValues(

@@ -1,6 +1,7 @@
 package dev.runbook.objects.undelete;
 
 import dev.runbook.api.model.CountFormatter;
+import dev.runbook.api.step.Durations;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.history.InferredHistory;
@@ -11,8 +12,8 @@ import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.objects.UnstructuredObject;
 import dev.runbook.etcd.store.MvccKeyValue;
-import dev.runbook.objects.browse.ObjectIndexEntry;
-import dev.runbook.objects.browse.SnapshotHistory;
+import dev.runbook.objects.search.ObjectIndexEntry;
+import dev.runbook.objects.search.SnapshotHistory;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
@@ -205,9 +206,7 @@ final class DeletedObjects implements ObjectSource {
     }
 
     private String formatAge(Instant time) {
-        long seconds = Math.max(0, Duration.between(time, now).toSeconds());
-        return (seconds < 120 ? seconds + " s" : seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h")
-                + " ago";
+        return Durations.describe(Duration.between(time, now)) + " ago";
     }
 
     private boolean isSelected(String key) {

@@ -16,7 +16,6 @@ import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepPlan.FileDiff;
-import dev.runbook.controlplane.facts.ManifestDirectory;
 import dev.runbook.controlplane.facts.MemberConfigSource;
 import dev.runbook.controlplane.facts.MemberConfigSource.SystemdUnitSource;
 import dev.runbook.controlplane.facts.MemberFacts;
@@ -35,7 +34,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -86,8 +84,7 @@ public final class EtcdConfigEditor {
 
     /** Applies an edit that sets the given flags to etcd's manifest, and validates the result as etcd would. */
     public void editEtcdManifest(TextEdit edit, Map<String, String> flags) throws MemberConfigException {
-        editManifest(
-                ETCD, text -> validateManifest(context.facts().manifests().orElseThrow(), edit.apply(text), flags));
+        editManifest(ETCD, text -> validateManifest(edit.apply(text), flags));
     }
 
     public void editMemberFlags(MemberConfigSource source, Map<String, String> flags) throws MemberConfigException {
@@ -173,13 +170,15 @@ public final class EtcdConfigEditor {
         for (var replaced : changes.removed()) {
             if (onCommandLine.containsKey(replaced)) {
                 dropIn.removeFlag(replaced, variables);
-            } else if (!variables.getOrDefault(toVariableName(replaced), "").isEmpty()) {
+            } else if (!variables
+                    .getOrDefault(EtcdFlags.toVariableName(replaced), "")
+                    .isEmpty()) {
                 // Set the variable to an empty value, which etcd treats as unset.
                 edits.put(replaced, "");
             }
         }
         for (var flag : edits.entrySet()) {
-            var variable = toVariableName(flag.getKey());
+            var variable = EtcdFlags.toVariableName(flag.getKey());
             var holder = findFileForVariable(unit.environmentFiles(), files, variable);
             if (onCommandLine.containsKey(flag.getKey())) {
                 dropIn.setFlag(flag.getKey(), flag.getValue(), variables);
@@ -267,10 +266,6 @@ public final class EtcdConfigEditor {
         return context.facts().resolvePath(file.path()).startsWith("/run/");
     }
 
-    public static String toVariableName(String flag) {
-        return "ETCD_" + flag.replace('-', '_').toUpperCase(Locale.ROOT);
-    }
-
     /** Creates the directories for a new systemd drop-in, and returns the backup directory for replaced files. */
     private String prepareDropInDirectory(SystemdUnitFacts unit) {
         var retainedDirectory = context.run().resolveRunDirectoryIn("/etc");
@@ -356,13 +351,11 @@ public final class EtcdConfigEditor {
      * Parses an edited manifest as etcd would and checks that it has the given flags, so that planning rejects an edit
      * that prevents etcd from starting. Returns the unchanged text.
      */
-    private static String validateManifest(ManifestDirectory directory, String text, Map<String, String> flags)
-            throws MemberConfigException {
+    private static String validateManifest(String text, Map<String, String> flags) throws MemberConfigException {
         var manifest = StaticPodManifest.parse(text, ANY_NODE);
         var version = EtcdVersion.fromImage(manifest.image());
         checkFlagsSupported(flags, version);
-        checkEffectiveFlagValues(
-                flags, MemberConfig.fromManifest(directory.path() + "/" + directory.fileName(ETCD), manifest));
+        checkEffectiveFlagValues(flags, MemberConfig.fromManifest(manifest));
         return text;
     }
 
