@@ -8,6 +8,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.PluginAction;
 
 /** Enforces the dependency rules between packages, and the boundary between the engine and its plugins. */
 class ArchitectureTest {
@@ -88,8 +91,17 @@ class ArchitectureTest {
                         .check(LIBRARIES));
     }
 
-    @Test
-    void forbidsEngineFromDependingOnPluginsOrCommandLine() {
+    /** Safeguards read effects, so that they also apply to the actions of plugins. */
+@Test
+void limitsTheClassesOfTheRuntimeThatNameConcreteActions() {
+var names = ALL.that(resideInAPackage("dev.runbook.runtime..")).stream()
+.filter(type -> type.getDirectDependenciesFromSelf().stream().map(Dependency::getTargetClass).anyMatch(target -> target.isAssignableTo(Action.class) && target.getPackageName().startsWith("dev.runbook.api") && !target.isEquivalentTo(Action.class) && !target.isEquivalentTo(PluginAction.class)))
+.map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""));
+assertThat(names).containsOnly("CommandOutputRegistrar", "PlanFormatter", "RollbackRestartScheduler", "StepRollbackActions", "WithheldAction");
+}
+
+@Test
+void forbidsEngineFromDependingOnPluginsOrCommandLine() {
         noClasses()
                 .that()
                 .resideInAnyPackage(ENGINE)

@@ -109,7 +109,7 @@ class EditedFileTest {
 
         var result = runner("first").run("rollback", run, "--yes").expect(ExitCode.DONE);
 
-        var copy = "runbook/runs/" + run + "/path-1.displaced-1.files/original";
+        var copy = "runbook/runs/" + run + "/path-1.1.displaced-1.files/original";
         assertThat(result.stdout()).contains("That version is now in /var/lib/" + copy);
         assertThat(directory.resolve("disk").resolve(copy)).hasContent("edited");
         assertThat(file).hasContent("original");

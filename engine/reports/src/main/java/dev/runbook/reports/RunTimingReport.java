@@ -30,9 +30,9 @@ public final class RunTimingReport {
             for (var each : actions) {
                 var duration = each.result().map(ActionResult::took).orElse(Duration.ZERO);
                 breakdown = breakdown.plus(
-                        each.action().waitsForExternalSystem()
-                                ? new TimeBreakdown(duration, Duration.ZERO)
-                                : new TimeBreakdown(Duration.ZERO, duration));
+                        each.action().changesOnlyPaths()
+                                ? new TimeBreakdown(Duration.ZERO, duration)
+                                : new TimeBreakdown(duration, Duration.ZERO));
             }
             return breakdown;
         }

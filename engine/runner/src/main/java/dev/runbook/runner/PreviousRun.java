@@ -1,7 +1,6 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.FileAction;
 import dev.runbook.api.model.OnlyCopyMarker;
 import dev.runbook.api.model.Secrets;
 import dev.runbook.api.step.Catalog;
@@ -276,8 +275,8 @@ public final class PreviousRun {
                 || plan().steps().stream()
                         .flatMap(step -> step.actions().values().stream())
                         .flatMap(List::stream)
-                        .anyMatch(action -> action instanceof FileAction.CreateDirectory directory
-                                && OnlyCopyMarker.isMarker(directory.path()));
+                        .flatMap(action -> action.streamEffects(Effect.CreatesDirectory.class))
+                        .anyMatch(directory -> OnlyCopyMarker.isMarker(directory.path()));
     }
 
     /** Returns whether the plan stops a service by moving a file away, and puts no file in its place. */

@@ -1,7 +1,7 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.PathAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.facts.AnsweredQuery;
 import dev.runbook.api.facts.Facts;
@@ -91,7 +91,7 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
     static Map<String, String> computeSecretChecksums(Plan plan, Secrets secrets) {
         var written = plan.steps().stream()
                 .flatMap(step -> step.actionsByHost().values().stream().flatMap(List::stream))
-                .filter(PathAction.class::isInstance)
+                .filter(action -> action.hasEffect(Effect.PathEffect.class))
                 .flatMap(Action::streamSecretNames);
         var names = Stream.concat(
                         written, plan.facts().queries().stream().flatMap(AnsweredQuery::streamMatchedSecretNames))

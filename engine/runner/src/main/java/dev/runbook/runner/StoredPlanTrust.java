@@ -1,8 +1,8 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.runtime.execute.ControllerAccessFinder;
 import dev.runbook.runtime.execute.LocalPathRewriter;
@@ -117,7 +117,7 @@ final class StoredPlanTrust {
     }
 
     /** Returns whether the file to upload is missing, or has the content that the host already knows the hash of. */
-    private boolean isHarmlessUpload(TransferAction.SendFile send) {
+    private boolean isHarmlessUpload(Effect.ReadsControllerFile send) {
         return !Files.exists(send.source())
                 || (Files.isRegularFile(send.source())
                         && sha256ByFile

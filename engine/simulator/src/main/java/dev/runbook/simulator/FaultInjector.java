@@ -4,6 +4,11 @@ import static dev.runbook.simulator.SimulatedActionResults.createFailedResult;
 import static dev.runbook.simulator.SimulatedActionResults.createPreconditionFailedResult;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
+import dev.runbook.api.action.PluginAction;
+import dev.runbook.api.action.RebootHost;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
 import java.time.Duration;
@@ -65,7 +70,7 @@ public final class FaultInjector {
     }
 
     boolean isBlockedByFullDisk(Action action) {
-        return diskFull && action.requiresFreeDiskSpace();
+        return diskFull && requiresFreeDiskSpace(action);
     }
 
     ActionResult execute(Action action, SimulatedFault fault, ActionRunner runner) {
@@ -83,7 +88,7 @@ public final class FaultInjector {
         var result = switch (fault) {
             case REFUSED, FAILED_BEFORE, LOST_BEFORE -> createFailedResult(INJECTED);
             case FAILED_HALFWAY -> runner.execute(true);
-            case DISK_FULL -> runner.execute(action.requiresFreeDiskSpace());
+            case DISK_FULL -> runner.execute(requiresFreeDiskSpace(action));
             case REPEATED -> executeTwice(action, runner);
             case FAILED_AFTER, LOST_AFTER, LOST_WHILE_NODE_CONTINUES, NODE_DIES -> runner.execute(false);
         };
@@ -91,7 +96,7 @@ public final class FaultInjector {
         return switch (fault) {
             case REFUSED -> createPreconditionFailedResult(INJECTED);
             case FAILED_BEFORE, FAILED_HALFWAY, FAILED_AFTER -> createFailedResult(INJECTED);
-            case DISK_FULL -> action.requiresFreeDiskSpace() ? createFailedResult(INJECTED) : result;
+            case DISK_FULL -> requiresFreeDiskSpace(action) ? createFailedResult(INJECTED) : result;
             case LOST_BEFORE, LOST_AFTER, LOST_WHILE_NODE_CONTINUES, NODE_DIES ->
                 new ActionResult.UnknownOutcomeResult(OperationFailure.of(INJECTED), Duration.ZERO);
             case REPEATED -> result;
@@ -126,5 +131,15 @@ public final class FaultInjector {
             }
         }
         return first;
+    }
+
+    /** Undo actions must work on a full disk, so they consist only of renames and deletions. */
+    private static boolean requiresFreeDiskSpace(Action action) {
+        return switch (action) {
+            case PluginAction plugin -> plugin.requiresFreeDiskSpace();
+            case PathAction _, FileAction.ExtractFiles _, RebootHost _ -> true;
+            case Action _ ->
+                action.hasEffect(Effect.CreatesDirectory.class) || (action.isTransfer() && action.changesHostState());
+        };
     }
 }

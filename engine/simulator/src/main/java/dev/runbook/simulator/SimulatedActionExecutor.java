@@ -118,7 +118,7 @@ final class SimulatedActionExecutor {
                 && units.apply(action, 0).succeeded();
     }
 
-    ActionResult applyFileAction(FileAction action, boolean partial) {
+    private ActionResult applyFileAction(FileAction action, boolean partial) {
         for (var path : action.streamAffectedPaths().toList()) {
             var readOnly = tree.findReadOnlyReason(path)
                     .or(() -> tree.findReadOnlyReason(SimulatedFileSystem.getParentPath(path)));
@@ -132,15 +132,8 @@ final class SimulatedActionExecutor {
             case FileAction.RemoveUploadedFile remove -> removeUploadedFile(remove.path());
             case FileAction.MovePath move -> movePath(move);
             case PathAction change -> paths.apply(change, partial);
-            case FileAction.RestorePath restore -> paths.restore(restore.number());
-            case FileAction.ArchiveRetainedPaths(var numbers) -> paths.archive(numbers);
-            case FileAction.CreateFile create -> tree.createFile(create);
-            case FileAction.ReplaceFile replace -> tree.replaceFile(replace, partial);
-            case FileAction.UndoReplaceFile undo -> tree.undoReplaceFile(undo);
-            case FileAction.CopyFileAndReplaceText copy -> copyFile(copy);
-            case FileAction.InstallFile install -> tree.installFile(install);
-            case FileAction.ReplaceExpiredCertificate(var install) -> tree.installFile(install);
-            case FileAction.UndoInstallFile undo -> tree.undoInstallFile(undo);
+            case FileAction.RestorePath _ -> paths.restore();
+            case FileAction.ArchiveRetainedPaths _ -> paths.archive();
             case FileAction.SetFileAttributes set -> tree.setAttributes(set.path(), set.attributes());
             case FileAction.ExtractDirectory extract -> extractDirectory(extract);
             case FileAction.ExtractFiles extract -> extractFiles(extract);
@@ -153,18 +146,6 @@ final class SimulatedActionExecutor {
                         .recordViolation(node.name() + " moved " + move.from() + " while " + service
                                 + " was using the source or destination"));
         return tree.move(move.from(), move.to());
-    }
-
-    private ActionResult copyFile(FileAction.CopyFileAndReplaceText copy) {
-        if (tree.exists(copy.copy())) {
-            return createUnchangedResult();
-        }
-        var file = tree.findEntry(copy.path()).filter(found -> found.content().contains(copy.part()));
-        file.ifPresent(found -> tree.createEntry(
-                copy.copy(), found.content().replace(copy.part(), copy.replacement()), found.attributes()));
-        return file.isPresent()
-                ? createSuccessResult()
-                : createPreconditionFailedResult(copy.path() + " has changed since the plan was created");
     }
 
     private ActionResult removeUploadedFile(String path) {

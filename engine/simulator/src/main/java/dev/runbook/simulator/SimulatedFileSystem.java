@@ -268,97 +268,9 @@ public final class SimulatedFileSystem {
         });
     }
 
-    ActionResult createFile(FileAction.CreateFile create) {
-        if (exists(create.path())) {
-            return findContent(create.path()).equals(Optional.of(create.content()))
-                    ? createUnchangedResult()
-                    : createPreconditionFailedResult(create.path() + " already exists with different content");
-        }
-        for (var parent : List.of(getParentPath(create.path()), getParentPath(create.aside()))) {
-            if (!exists(parent)) {
-                return createPreconditionFailedResult("directory " + parent + " does not exist");
-            }
-        }
-        removePath(create.aside());
-        putEntry(create.path(), create.content(), create.attributes());
-        return createSuccessResult();
-    }
-
     public Optional<String> findLinkTarget(String path) {
         return Optional.ofNullable(links.get(path))
                 .or(() -> findEntryAt(resolveParents(path)).flatMap(FileEntry::findLinkTarget));
-    }
-
-    ActionResult replaceFile(FileAction.ReplaceFile replace, boolean partial) {
-        var before = entries.get(replace.path());
-        if (before == null) {
-            return createPreconditionFailedResult(replace.path() + " does not exist");
-        }
-        var kept = entries.get(replace.kept());
-        if (kept != null && kept.inode() != before.inode()) {
-            return before.content().equals(replace.content())
-                    ? createUnchangedResult()
-                    : createPreconditionFailedResult(replace.kept() + " already exists");
-        }
-        if (!Sha256.hashText(before.content()).equals(replace.expectedSha256())) {
-            return createPreconditionFailedResult(
-                    replace.path() + " has changed since the plan was created: its SHA-256 does not match");
-        }
-        if (!exists(getParentPath(replace.kept()))) {
-            return createPreconditionFailedResult("directory " + getParentPath(replace.kept()) + " does not exist");
-        }
-        entries.put(replace.kept(), before);
-        if (!partial) {
-            putEntry(replace.path(), replace.content(), replace.attributes());
-        }
-        return createSuccessResult();
-    }
-
-    ActionResult undoReplaceFile(FileAction.UndoReplaceFile undo) {
-        var kept = entries.remove(undo.kept());
-        if (kept == null) {
-            return exists(undo.path())
-                    ? createUnchangedResult()
-                    : createPreconditionFailedResult("neither " + undo.kept() + " nor " + undo.path() + " exists");
-        }
-        entries.put(undo.path(), kept);
-        return createSuccessResult();
-    }
-
-    ActionResult installFile(FileAction.InstallFile install) {
-        var staged = entries.get(install.staged());
-        if (staged == null) {
-            return exists(install.path())
-                    ? createUnchangedResult()
-                    : createPreconditionFailedResult(
-                            "neither " + install.staged() + " nor " + install.path() + " exists");
-        }
-        var before = entries.get(install.path());
-        if (before != null) {
-            if (exists(install.kept())) {
-                return createPreconditionFailedResult(install.kept() + " already exists");
-            }
-            entries.put(install.kept(), before);
-        } else {
-            putEntry(install.kept() + ".none", "", PathAttributes.PRIVATE_FILE);
-        }
-        renamePath(install.staged(), install.path());
-        return createSuccessResult();
-    }
-
-    ActionResult undoInstallFile(FileAction.UndoInstallFile undo) {
-        if (exists(undo.staged()) || (!exists(undo.kept()) && !exists(undo.kept() + ".none"))) {
-            return createUnchangedResult();
-        }
-        if (!exists(undo.path())) {
-            return createPreconditionFailedResult("neither " + undo.path() + " nor " + undo.staged() + " exists");
-        }
-        renamePath(undo.path(), undo.staged());
-        if (exists(undo.kept())) {
-            renamePath(undo.kept(), undo.path());
-        }
-        entries.remove(undo.kept() + ".none");
-        return createSuccessResult();
     }
 
     ActionResult uploadFile(TransferAction.SendFile send, boolean partial) {

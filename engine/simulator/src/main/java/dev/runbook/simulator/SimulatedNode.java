@@ -72,6 +72,9 @@ public final class SimulatedNode implements Node, SimulatedHost {
     private boolean cancelled;
     private boolean interrupted;
 
+    /** The record name of the current action. */
+    String currentRecord = "";
+
     SimulatedNode(String name, Simulation simulation) {
         this.name = name;
         this.simulation = simulation;
@@ -96,11 +99,6 @@ public final class SimulatedNode implements Node, SimulatedHost {
     /** Returns whether the current action must leave only the effect that an interruption could leave behind. */
     public boolean isActionInterrupted() {
         return interrupted;
-    }
-
-    /** Applies a file action as a part of a plugin's action. */
-    public ActionResult applyFileAction(FileAction action) {
-        return actions.applyFileAction(action, interrupted);
     }
 
     /** Adds a binary to the host's search path. The content of a simulated binary is its version. */
@@ -213,8 +211,10 @@ public final class SimulatedNode implements Node, SimulatedHost {
     }
 
     @Override
-    public Map<String, String> runRecords() {
-        return lock.getOrCreateRunDirectory(currentRunId()).pluginRecords;
+    public Map<String, String> record() {
+        return lock.getOrCreateRunDirectory(currentRunId())
+                .pluginRecords
+                .computeIfAbsent(currentRecord, _ -> new TreeMap<>());
     }
 
     @Override
@@ -266,10 +266,9 @@ public final class SimulatedNode implements Node, SimulatedHost {
 
     private BatchResult executeBatch(ActionBatch batch, ActionListener listener) {
         var results = new ArrayList<ActionResult>();
-        for (var action : batch.actions()) {
+        while (results.size() < batch.actions().size()) {
             int index = results.size();
-            var result =
-                    executeAction(batch, action, batch.numbers().get(index), found -> listener.onWaiting(index, found));
+            var result = executeAction(batch, index, found -> listener.onWaiting(index, found));
             results.add(result);
             // The listener may simulate a crash of the runbook process at this point. The result of the last action is
             // then never recorded.
@@ -290,15 +289,17 @@ public final class SimulatedNode implements Node, SimulatedHost {
     private void continueAfterDisconnect(ActionBatch batch, int done) {
         int sent = batch.actions().size();
         for (int index = done; faults.continuesAfterDisconnect && index < sent; index++) {
-            faults.continuesAfterDisconnect = executeAction(
-                            batch, batch.actions().get(index), batch.numbers().get(index), _ -> {})
-                    .succeeded();
+            faults.continuesAfterDisconnect =
+                    executeAction(batch, index, _ -> {}).succeeded();
         }
         faults.continuesAfterDisconnect = false;
     }
 
-    private ActionResult executeAction(ActionBatch batch, Action action, long number, Consumer<String> onStatus) {
+    private ActionResult executeAction(ActionBatch batch, int position, Consumer<String> onStatus) {
+        var action = batch.actions().get(position);
+        long number = batch.numbers().get(position);
         synchronized (simulation) {
+            currentRecord = batch.records().get(position);
             if (action instanceof FileAction.ArchiveRetainedPaths) {
                 // This action is in no plan and cannot affect the outcome of a run, so it gets no number and no fault.
                 return lock.checkAccess(batch.run(), batch.epoch())

@@ -124,7 +124,7 @@ final class SimulatedNodeLock {
         private final List<NodeJournalEntry> records = new ArrayList<>();
         private final List<NodeJournalEntry> pending = new ArrayList<>();
         final Map<String, String> runFiles = new TreeMap<>();
-        final Map<String, String> pluginRecords = new TreeMap<>();
+        final Map<String, Map<String, String>> pluginRecords = new TreeMap<>();
 
         void recordStart(long epoch, long number) {
             endBatch();

@@ -7,12 +7,14 @@ import static dev.runbook.simulator.SimulatedFileSystem.getParentPath;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PathAction;
-import dev.runbook.api.action.PathAction.SetPathAttributes.ExpectedPath;
+import dev.runbook.api.action.PathAction.ExpectedPath;
 import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.simulator.SimulatedFileSystem.FileEntry;
 import java.io.IOException;
@@ -27,7 +29,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Simulates the actions of the copy, template and file steps, as {@code paths.sh} performs them. A simulated host has no
+ * Simulates path actions as {@code paths.sh} performs them. A simulated host has no
  * ACLs, extended attributes or timestamps.
  */
 final class SimulatedPathActions {
@@ -47,6 +49,9 @@ final class SimulatedPathActions {
     /** The changes of each action in order, by the prefix of the paths at which the action retains what it replaces. */
     private final Map<String, List<ChangeRecord>> records = new HashMap<>();
 
+    /** The names of originals in working directories, by the same prefix. */
+    private final Map<String, String> secondNames = new HashMap<>();
+
     SimulatedPathActions(SimulatedNode node) {
         this.node = node;
         this.tree = node.tree;
@@ -54,44 +59,53 @@ final class SimulatedPathActions {
 
     /** Applies an action. Each action takes effect with one rename, so an interrupted action changes nothing. */
     ActionResult apply(PathAction action, boolean partial) {
-        if (partial || records.containsKey(toRetainedPath(action.number()))) {
+        if (partial || records.containsKey(toRetainedPath())) {
             return createSuccessResult();
         }
-        var result = change(action);
+        var result = findUnexpectedContent(action).orElseGet(() -> change(action));
         if (!result.succeeded()) {
-            var _ = restore(action.number());
+            var _ = restore();
         }
         return result;
     }
 
+    private Optional<ActionResult> findUnexpectedContent(PathAction action) {
+        var found = tree.findEntry(action.path()).map(tree::computeSha256).orElse(WriteOptions.MISSING);
+        return action.options()
+                .expectedSha256()
+                .filter(expected -> !expected.equals(found))
+                .map(expected -> {
+                    if (action.goal() instanceof PathAction.Text text
+                            && found.equals(Sha256.hashText(text.content().toString()))) {
+                        return createUnchangedResult();
+                    }
+                    return createPreconditionFailedResult(action.path()
+                            + (expected.equals(WriteOptions.MISSING)
+                                    ? " already exists with different content"
+                                    : " has changed since the plan was created: its SHA-256 does not match"));
+                });
+    }
+
     private ActionResult change(PathAction action) {
-        return switch (action) {
-            case PathAction.WriteFile write -> {
-                var text = write.content().toString();
-                yield write(action, action.path(), write.fileName(), write.attributes(), text, Sha256.hashText(text));
-            }
-            case PathAction.WriteUploadedFile write ->
-                write(
-                        action,
-                        action.path(),
-                        Optional.of(write.fileName()),
-                        write.attributes(),
-                        write.sha256(),
-                        write.sha256());
-            case PathAction.CopyHostPath copy -> copy(copy);
-            case PathAction.EditFile edit -> edit(edit);
-            case PathAction.SetTreeAttributes set -> setTreeAttributes(set);
-            case PathAction.EnsureDirectory ensure -> ensureDirectory(ensure);
-            case PathAction.EnsureLink link -> ensureLink(link);
-            case PathAction.TouchPath touch -> touch(touch);
-            case PathAction.SetPathAttributes set -> setAttributes(set);
-            case PathAction.ExtractArchive extract -> extract(extract);
-            case PathAction.RemovePath remove -> remove(remove);
+        return switch (action.goal()) {
+            case PathAction.Text text -> write(action, text.content().toString());
+            case PathAction.Upload upload -> write(action, upload.sha256(), upload.sha256());
+            case PathAction.Copy copy -> copy(action, copy);
+            case PathAction.Edit edit -> edit(action, edit);
+            case PathAction.WorkFile _ ->
+                install(action, action.options().workPath().orElseThrow());
+            case PathAction.TreeAttributes _ -> setTreeAttributes(action);
+            case PathAction.Directory(var updatesExisting) -> ensureDirectory(action, updatesExisting);
+            case PathAction.Link link -> ensureLink(action, link);
+            case PathAction.Touch _ -> touch(action);
+            case PathAction.Attributes(var expected) -> setAttributes(action, expected);
+            case PathAction.Archive archive -> extract(action, archive);
+            case PathAction.Absent _ -> remove(action);
         };
     }
 
-    ActionResult restore(int number) {
-        var changes = records.remove(toRetainedPath(number));
+    ActionResult restore() {
+        var changes = records.remove(toRetainedPath());
         if (changes == null) {
             return createUnchangedResult();
         }
@@ -103,15 +117,17 @@ final class SimulatedPathActions {
                 var _ = tree.removeAll(List.of(change.retained() + ".displaced"));
                 tree.renamePath(change.path(), change.retained() + ".displaced");
                 tree.renamePath(change.retained(), change.path());
+                Optional.ofNullable(secondNames.remove(toRetainedPath())).ifPresent(tree::removePath);
             }
         }
         return createSuccessResult();
     }
 
-    ActionResult archive(List<Integer> numbers) {
-        var _ = tree.removeAll(numbers.stream()
-                .map(number -> toRetainedPath(number) + ".upload")
-                .toList());
+    ActionResult archive() {
+        var prefix = TransferAction.toPathInRunDirectory(node.currentRunId(), "upload-");
+        tree.copyEntries().keySet().stream()
+                .filter(path -> path.startsWith(prefix))
+                .forEach(tree::removePath);
         return createSuccessResult();
     }
 
@@ -125,145 +141,147 @@ final class SimulatedPathActions {
         return createUnchangedResult();
     }
 
-    private ActionResult edit(PathAction.EditFile action) {
-        if (!hasTarget(action.path()) && action.ifMissing() != PathAction.EditFile.IfMissing.CREATE) {
-            return action.ifMissing() == PathAction.EditFile.IfMissing.SKIP
+    private ActionResult edit(PathAction action, PathAction.Edit edit) {
+        if (!hasTarget(action.path()) && edit.ifMissing() != PathAction.IfMissing.CREATE) {
+            return edit.ifMissing() == PathAction.IfMissing.SKIP
                     ? createUnchangedResult()
                     : refuseUnlessCommandMayHaveHelped(action, action.path() + " does not exist");
         }
-        var before = tree.findEntry(action.path())
-                .map(file -> readContent(action.path(), file))
-                .orElse(new byte[0]);
-        String after;
+        var file = tree.findEntry(action.path());
+        var before = file.isEmpty() ? Optional.of(new byte[0]) : readContent(file.get());
+        var resolved = new PathAction(tree.resolve(action.path()), edit, action.attributes(), action.options());
+        if (before.isEmpty()) {
+            node.commands.recordAssumption(
+                    "the content of " + action.path() + " is unknown; assuming that the edit changes it once");
+            var content = file.orElseThrow().content();
+            var description = edit.edit().describe();
+            return write(
+                    resolved,
+                    content.contains(description)
+                            ? content
+                            : InspectedPathLoader.UNKNOWN_CONTENT + content + description);
+        }
         try {
-            after = new String(action.edit().apply(before, action.edit().text().toString()), StandardCharsets.UTF_8);
+            return write(
+                    resolved,
+                    new String(edit.apply(before.get(), edit.edit().text().toString()), StandardCharsets.UTF_8));
         } catch (IllegalArgumentException e) {
             return createPreconditionFailedResult(String.valueOf(e.getMessage()));
         }
-        return write(
-                action,
-                tree.resolve(action.path()),
-                Optional.empty(),
-                action.attributes(),
-                after,
-                Sha256.hashText(after));
     }
 
-    private byte[] readContent(String path, FileEntry file) {
-        var upload = tree.findUpload(file.content()).filter(found -> found.size() <= PathAction.EditFile.MAX_BYTES);
+    /** Returns empty if the facts have at most the hash of the content, as for a private file. */
+    private Optional<byte[]> readContent(FileEntry file) {
+        var upload = tree.findUpload(file.content()).filter(found -> found.size() <= PathAction.Edit.MAX_BYTES);
         if (upload.isPresent()) {
             try {
-                return Files.readAllBytes(upload.get().source());
+                return Optional.of(Files.readAllBytes(upload.get().source()));
             } catch (IOException e) {
                 node.commands.recordAssumption("cannot read " + upload.get().source() + ": " + e.getMessage());
             }
         }
-        if (file.content().equals(InspectedPathLoader.UNKNOWN_CONTENT)
-                || tree.computeSha256(file).equals(file.content())) {
-            node.commands.recordAssumption(
-                    "the content of " + path + " is unknown; assuming that the edit matches no line");
-        }
-        return file.content().getBytes(StandardCharsets.UTF_8);
+        return file.content().startsWith(InspectedPathLoader.UNKNOWN_CONTENT)
+                        || tree.computeSha256(file).equals(file.content())
+                ? Optional.empty()
+                : Optional.of(file.content().getBytes(StandardCharsets.UTF_8));
     }
 
-    private ActionResult copy(PathAction.CopyHostPath copy) {
+    private ActionResult install(PathAction action, String workPath) {
+        var file = tree.findEntryAt(workPath);
+        if (file.isEmpty()) {
+            return refuseUnlessCommandMayHaveHelped(action, workPath + " does not exist");
+        }
+        var path = tree.resolveParents(action.path());
+        var result = replace(action, path, file.get().content());
+        if (result instanceof ActionResult.SuccessResult) {
+            tree.putHardLink(path, file.get());
+        }
+        return result;
+    }
+
+    private ActionResult copy(PathAction action, PathAction.Copy copy) {
         if (!hasTarget(copy.source())) {
-            return refuseUnlessCommandMayHaveHelped(copy, "the source " + copy.source() + " does not exist");
+            return refuseUnlessCommandMayHaveHelped(action, "the source " + copy.source() + " does not exist");
         }
         var source = tree.findEntry(copy.source()).orElseThrow();
         if (!source.isDirectory()) {
-            var requested = copy.preservesMode()
-                    ? copy.attributes().withMode(Optional.of(source.attributes().mode()))
-                    : copy.attributes();
             return write(
-                    copy,
-                    copy.path(),
-                    Optional.of(copy.fileName()),
-                    requested,
+                    copy.preservesMode() ? action.withMode(source.attributes().mode()) : action,
                     source.content(),
                     tree.computeSha256(source));
         }
         var from = tree.resolve(copy.source());
-        var to = tree.resolve(copy.fileName().isEmpty() ? copy.path() : copy.path() + "/" + copy.fileName());
+        var to = tree.resolve(copy.fileName().isEmpty() ? action.path() : action.path() + "/" + copy.fileName());
         if (to.startsWith(from + "/")) {
             return createPreconditionFailedResult("cannot copy directory " + from + " into itself");
         }
-        var result = ensureDirectory(
-                new PathAction.EnsureDirectory(copy.number(), getParentPath(to), RequestedFileAttributes.NONE, false));
+        var result = change(new PathAction(getParentPath(to), new PathAction.Directory(false)));
         for (var entry : tree.copyEntries().entrySet()) {
             if (result.succeeded() && (entry.getKey() + "/").startsWith(from + "/")) {
-                result = copyEntry(copy, entry.getValue(), to + entry.getKey().substring(from.length()));
+                result = copyEntry(action, entry.getValue(), to + entry.getKey().substring(from.length()));
             }
         }
         if (!result.succeeded() || !tree.isDirectory(to)) {
             return result;
         }
         var _ = changeInPlace(
-                copy,
-                to,
-                RequestedFileAttributes.NONE.withMode(copy.attributes().mode()));
-        return summarize(copy);
+                to, RequestedFileAttributes.NONE.withMode(action.attributes().mode()));
+        return summarize();
     }
 
-    private ActionResult copyEntry(PathAction.CopyHostPath copy, FileEntry source, String path) {
+    private ActionResult copyEntry(PathAction copy, FileEntry source, String path) {
         var owner = copy.attributes().withMode(Optional.empty());
         var withMode = owner.withMode(Optional.of(source.attributes().mode()));
-        if (copy.writeOptions().keepsExisting() && tree.exists(path)) {
+        if (copy.options().keepsExisting() && tree.exists(path)) {
             return createUnchangedResult();
         }
         if (source.findLinkTarget().isPresent()) {
-            var result = ensureLink(new PathAction.EnsureLink(
-                    copy.number(), path, source.findLinkTarget().get(), Optional.of(true)));
-            return result.succeeded() && tree.exists(path)
-                    ? changeInPlace(copy, tree.resolveParents(path), owner)
-                    : result;
+            var result = change(new PathAction(
+                    path, new PathAction.Link(source.findLinkTarget().get(), true)));
+            return result.succeeded() && tree.exists(path) ? changeInPlace(tree.resolveParents(path), owner) : result;
         }
+        if (source.isDirectory()) {
+            return change(PathAction.directory(path).withAttributes(tree.isDirectory(path) ? owner : withMode));
+        }
+        var sha256 = tree.computeSha256(source);
         boolean isUpToDate = tree.findEntryAt(tree.resolveParents(path))
                 .map(tree::computeSha256)
-                .equals(Optional.of(tree.computeSha256(source)));
-        return source.isDirectory()
-                ? ensureDirectory(new PathAction.EnsureDirectory(
-                        copy.number(), path, tree.isDirectory(path) ? owner : withMode, true))
-                : write(
-                        copy,
-                        path,
-                        Optional.empty(),
-                        isUpToDate ? owner : withMode,
-                        source.content(),
-                        tree.computeSha256(source));
+                .equals(Optional.of(sha256));
+        return write(
+                PathAction.write(path, SecretText.of("")).withAttributes(isUpToDate ? owner : withMode),
+                source.content(),
+                sha256);
     }
 
-    private ActionResult setTreeAttributes(PathAction.SetTreeAttributes set) {
+    private ActionResult setTreeAttributes(PathAction set) {
         var prefix = tree.resolve(set.path()) + "/";
         tree.copyEntries().forEach((path, entry) -> {
             if (path.startsWith(prefix)) {
                 var _ = changeInPlace(
-                        set,
                         path,
                         entry.findLinkTarget().isPresent()
                                 ? set.attributes().withMode(Optional.empty())
                                 : set.attributes());
             }
         });
-        return summarize(set);
+        return summarize();
     }
 
-    private ActionResult summarize(PathAction action) {
-        return records.containsKey(toRetainedPath(action.number())) ? createSuccessResult() : createUnchangedResult();
+    private ActionResult summarize() {
+        return records.containsKey(toRetainedPath()) ? createSuccessResult() : createUnchangedResult();
     }
 
-    private ActionResult write(
-            PathAction action,
-            String destination,
-            Optional<String> fileName,
-            RequestedFileAttributes requested,
-            String content,
-            String sha256) {
-        var named = destination
-                + fileName.filter(_ -> tree.isDirectory(destination))
+    private ActionResult write(PathAction action, String content) {
+        return write(action, content, Sha256.hashText(content));
+    }
+
+    private ActionResult write(PathAction action, String content, String sha256) {
+        var fileName = action.findFileName();
+        var named = action.path()
+                + fileName.filter(_ -> tree.isDirectory(action.path()))
                         .map(name -> "/" + name)
                         .orElse("");
-        if (action.writeOptions().keepsExisting()
+        if (action.options().keepsExisting()
                 && tree.exists(named)
                 && (fileName.isPresent() || !tree.isDirectory(named))) {
             return createUnchangedResult();
@@ -274,9 +292,9 @@ final class SimulatedPathActions {
             return refuseUnlessCommandMayHaveHelped(action, named + " is a directory");
         }
         if (old.filter(file -> tree.computeSha256(file).equals(sha256)).isPresent()) {
-            return changeInPlace(action, path, requested);
+            return changeInPlace(path, action.attributes());
         }
-        action.writeOptions()
+        action.options()
                 .validator()
                 .ifPresent(validator -> node.commands.recordAssumption(
                         "assuming that `" + CommandText.formatCommandLine(validator.argv()) + "` accepts " + named));
@@ -285,44 +303,44 @@ final class SimulatedPathActions {
             old.ifPresent(file -> {
                 var _ = tree.setAttributes(path, file.attributes());
             });
-            applyAttributes(path, requested);
+            applyAttributes(path, action.attributes());
         }
         return result;
     }
 
-    private ActionResult extract(PathAction.ExtractArchive extract) {
+    private ActionResult extract(PathAction action, PathAction.Archive extract) {
         if (extract.creates().filter(this::hasTarget).isPresent()) {
             return createUnchangedResult();
         }
         if (!hasTarget(extract.source())) {
-            return refuseUnlessCommandMayHaveHelped(extract, extract.source() + " does not exist");
+            return refuseUnlessCommandMayHaveHelped(action, extract.source() + " does not exist");
         }
         var archive = tree.computeSha256(tree.findEntry(extract.source()).orElseThrow());
-        var path = tree.resolveParents(PathAction.ExtractArchive.toSimulatedPath(extract.path(), extract.receipt()));
+        var path = tree.resolveParents(PathAction.Archive.toSimulatedPath(action.path(), extract.receipt()));
         var result = tree.findContent(path).equals(Optional.of(archive))
                 ? createUnchangedResult()
-                : replace(extract, path, archive);
-        node.commands.assumeUnknownEffects("assuming that the archive for " + extract.path()
+                : replace(action, path, archive);
+        node.commands.assumeUnknownEffects("assuming that the archive for " + action.path()
                 + " is valid, and contains the paths that later steps use");
         return result;
     }
 
-    private ActionResult ensureLink(PathAction.EnsureLink link) {
-        var path = tree.resolveParents(link.path());
+    private ActionResult ensureLink(PathAction action, PathAction.Link link) {
+        var path = tree.resolveParents(action.path());
         var old = tree.findEntryAt(path);
         if (old.isPresent()
                 && old.get().findLinkTarget().isEmpty()
-                && (old.get().isDirectory() || !link.replacesFile().orElse(false))) {
-            return refuseUnlessCommandMayHaveHelped(link, link.path() + " exists and is not a symbolic link");
+                && (old.get().isDirectory() || !link.replacesFile())) {
+            return refuseUnlessCommandMayHaveHelped(action, action.path() + " exists and is not a symbolic link");
         }
         return old.flatMap(FileEntry::findLinkTarget).equals(Optional.of(link.target()))
                 ? createUnchangedResult()
-                : replace(link, path, SimulatedFileSystem.LINK + link.target());
+                : replace(action, path, SimulatedFileSystem.LINK + link.target());
     }
 
-    private ActionResult touch(PathAction.TouchPath touch) {
+    private ActionResult touch(PathAction touch) {
         if (hasTarget(touch.path())) {
-            return recordAndApply(touch, tree.resolve(touch.path()), touch.attributes());
+            return recordAndApply(tree.resolve(touch.path()), touch.attributes());
         }
         if (tree.exists(touch.path())) {
             return refuseUnlessCommandMayHaveHelped(
@@ -336,25 +354,25 @@ final class SimulatedPathActions {
         return result;
     }
 
-    private ActionResult setAttributes(PathAction.SetPathAttributes set) {
+    private ActionResult setAttributes(PathAction set, ExpectedPath expected) {
         if (!hasTarget(set.path())) {
-            return set.expected() == ExpectedPath.OPTIONAL_TARGET
+            return expected == ExpectedPath.OPTIONAL_TARGET
                     ? createUnchangedResult()
                     : refuseUnlessCommandMayHaveHelped(set, set.path() + " does not exist");
         }
-        return set.expected() == ExpectedPath.FILE && tree.isDirectory(set.path())
+        return expected == ExpectedPath.FILE && tree.isDirectory(set.path())
                 ? refuseUnlessCommandMayHaveHelped(set, set.path() + " is a directory")
-                : changeInPlace(set, tree.resolve(set.path()), set.attributes());
+                : changeInPlace(tree.resolve(set.path()), set.attributes());
     }
 
-    private ActionResult ensureDirectory(PathAction.EnsureDirectory ensure) {
+    private ActionResult ensureDirectory(PathAction ensure, boolean updatesExisting) {
         if (tree.isDirectory(ensure.path())) {
-            return ensure.updatesExisting()
-                    ? changeInPlace(ensure, tree.resolve(ensure.path()), ensure.attributes())
+            return updatesExisting
+                    ? changeInPlace(tree.resolve(ensure.path()), ensure.attributes())
                     : createUnchangedResult();
         }
         boolean followsLink =
-                ensure.updatesExisting() && tree.findLinkTarget(ensure.path()).isPresent();
+                updatesExisting && tree.findLinkTarget(ensure.path()).isPresent();
         var missing = new ArrayDeque<String>();
         var existing = followsLink ? tree.resolve(ensure.path()) : ensure.path();
         for (; !tree.exists(existing); existing = getParentPath(existing)) {
@@ -363,7 +381,7 @@ final class SimulatedPathActions {
         if (!tree.isDirectory(existing) || missing.stream().anyMatch(path -> path.endsWith("/.."))) {
             return refuseUnlessCommandMayHaveHelped(ensure, existing + " exists but is not a directory");
         }
-        var _ = addRecord(ensure, tree.resolveParents(missing.getFirst()), Optional.empty());
+        var _ = addRecord(tree.resolveParents(missing.getFirst()), Optional.empty());
         for (var directory : missing) {
             var path = tree.resolveParents(directory);
             if (!tree.exists(path)) {
@@ -374,7 +392,7 @@ final class SimulatedPathActions {
         return createSuccessResult();
     }
 
-    private ActionResult remove(PathAction.RemovePath remove) {
+    private ActionResult remove(PathAction remove) {
         var path = tree.resolveParents(remove.path());
         if (tree.findEntryAt(path).isEmpty()) {
             return createUnchangedResult();
@@ -387,7 +405,7 @@ final class SimulatedPathActions {
         node.findInModels(model -> model.findServiceUsing(path))
                 .ifPresent(service -> node.simulation()
                         .recordViolation(node.name() + " removed " + path + " while " + service + " was using it"));
-        retain(remove, path);
+        retain(path);
         return createSuccessResult();
     }
 
@@ -396,32 +414,39 @@ final class SimulatedPathActions {
         if (!tree.isDirectory(getParentPath(path))) {
             return refuseUnlessCommandMayHaveHelped(action, "directory " + getParentPath(path) + " does not exist");
         }
-        retain(action, path);
+        action.options()
+                .findRetainedPath()
+                .filter(_ -> tree.findEntryAt(path).isPresent())
+                .ifPresent(second -> {
+                    tree.putHardLink(second, tree.findEntryAt(path).orElseThrow());
+                    secondNames.put(toRetainedPath(), second);
+                });
+        retain(path);
         tree.putWithDefaultAttributes(path, content);
         return createSuccessResult();
     }
 
-    private void retain(PathAction action, String path) {
-        tree.renamePath(path, addRecord(action, path, Optional.empty()).retained());
+    private void retain(String path) {
+        tree.renamePath(path, addRecord(path, Optional.empty()).retained());
     }
 
-    private ChangeRecord addRecord(PathAction action, String path, Optional<PathAttributes> attributes) {
-        var prefix = toRetainedPath(action.number());
+    private ChangeRecord addRecord(String path, Optional<PathAttributes> attributes) {
+        var prefix = toRetainedPath();
         var changes = records.computeIfAbsent(prefix, _ -> new ArrayList<>());
         changes.add(new ChangeRecord(path, changes.isEmpty() ? prefix : prefix + "-" + changes.size(), attributes));
         return changes.getLast();
     }
 
-    private ActionResult changeInPlace(PathAction action, String path, RequestedFileAttributes requested) {
+    private ActionResult changeInPlace(String path, RequestedFileAttributes requested) {
         var before = tree.findEntryAt(path).orElseThrow().attributes();
         return assumeIds(requested).applyTo(before, tree.isDirectory(path)).isEquivalentTo(before)
                 ? createUnchangedResult()
-                : recordAndApply(action, path, requested);
+                : recordAndApply(path, requested);
     }
 
-    private ActionResult recordAndApply(PathAction action, String path, RequestedFileAttributes requested) {
+    private ActionResult recordAndApply(String path, RequestedFileAttributes requested) {
         var before = tree.findEntryAt(path).orElseThrow().attributes();
-        var _ = addRecord(action, path, Optional.of(before));
+        var _ = addRecord(path, Optional.of(before));
         applyAttributes(path, requested);
         return createSuccessResult();
     }
@@ -454,7 +479,7 @@ final class SimulatedPathActions {
                 .isPresent();
     }
 
-    private String toRetainedPath(int number) {
-        return TransferAction.toPathInRunDirectory(node.currentRunId(), "path-" + number);
+    private String toRetainedPath() {
+        return TransferAction.toPathInRunDirectory(node.currentRunId(), "path-" + node.currentRecord);
     }
 }

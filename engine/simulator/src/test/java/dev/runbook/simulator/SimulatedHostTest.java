@@ -93,13 +93,10 @@ class SimulatedHostTest {
     }
 
     @Test
-    void keepsRecordsPerRunWithoutComparingThem() throws Exception {
+    void keepsRecordsPerActionWithoutComparingThem() throws Exception {
         var before = node.captureState(CLAIM.run());
-        assertThat(apply(host -> host.runRecords().put("previous", "ready"))).isEqualTo(before);
-        assertThat(node.runRecords()).containsEntry("previous", "ready");
-        node.releaseLock(CLAIM);
-        node.acquireLock(new NodeLockRequest("second", 1, "test", Instant.EPOCH));
-        assertThat(node.runRecords()).isEmpty();
+        assertThat(apply(host -> host.record().put("previous", "ready"))).isEqualTo(before);
+        assertThat(apply(host -> assertThat(host.record()).isEmpty())).isEqualTo(before);
     }
 
     @Test

@@ -46,6 +46,7 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /** Runs the scenarios of one {@link StepContract}. */
 final class ContractCheck {
@@ -304,6 +305,7 @@ final class ContractCheck {
                 .values();
         contract.secrets.forEach((name, value) -> require(
                 stored.stream().noneMatch(text -> text.contains(value)), "no journal may contain the secret " + name));
+contract.files.forEach((path, content) -> require(!contract.privateFiles.contains(path) || content.lines().filter(line -> !contract.steps.contains(line.replaceAll("^\\W+|\\W+$", ""))).noneMatch(line -> stored.stream().anyMatch(text -> text.contains(line))), "no plan or journal may contain a line of the private file " + path));
     }
 
     private void checkSimulation(
@@ -337,6 +339,10 @@ final class ContractCheck {
     /** Puts the real host into its initial state, and describes that state. */
     private Map<String, String> reset() throws Exception {
         directory.reset();
+for (var path : contract.privateFiles) {
+Files.setPosixFilePermissions(directory.root().resolve(path), PosixFilePermissions.fromString("rw-------"));
+}
+
         if (contract.external.isPresent()) {
             contract.external.get().reset();
         }

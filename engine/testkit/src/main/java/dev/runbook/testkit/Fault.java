@@ -11,7 +11,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -75,8 +74,7 @@ final class Fault {
                 index < batch.actions().size() && results.stream().allMatch(ActionResult::succeeded);
                 index++) {
             var action = batch.actions().get(index);
-            var single =
-                    new ActionBatch(batch.run(), batch.epoch(), batch.numbers().get(index), List.of(action));
+            var single = batch.slice(index, index + 1);
             Supplier<ActionResult> attempt =
                     () -> node.execute(single, (_, _) -> {}).results().getFirst();
             results.add(actionsToPass-- == 0 ? strike(action, attempt) : attempt.get());

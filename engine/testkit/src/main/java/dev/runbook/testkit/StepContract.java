@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.Set;
 
 /**
  * Checks steps on a real and on a simulated host, with any test framework:
@@ -47,7 +49,8 @@ public final class StepContract {
 
     final String steps;
     final Map<String, String> files = new TreeMap<>();
-    final Map<String, String> secrets = new TreeMap<>();
+    final Set<String> privateFiles = new TreeSet<>();
+ final Map<String, String> secrets = new TreeMap<>();
     Catalog catalog = Catalog.installed();
     Change change = Change.ONCE;
     Optional<ExternalState> external = Optional.empty();
@@ -77,6 +80,12 @@ public final class StepContract {
     public StepContract withFile(String path, String content) {
         files.put(path, content);
         return this;
+    }
+
+    /** Adds a file with mode 0600, and requires that no line of it appears in a plan or a journal, unless the steps have it. */
+    public StepContract withPrivateFile(String path, String content) {
+        privateFiles.add(path);
+        return withFile(path, content);
     }
 
     /** Declares the secret input {@code inputs.<name>}, and requires that its value appears in no journal. */

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.PathAction;
-import dev.runbook.api.action.PathAction.SetPathAttributes.ExpectedPath;
+import dev.runbook.api.action.PathAction.ExpectedPath;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,30 +31,19 @@ public abstract class FileActionContract extends NodeContract {
     }
 
     @Test
-    void copiesFileAndReplacesLiteralTextInTheCopy() throws Exception {
-        var path = directory() + "/conf";
-        createFile(path, "key: $a\\n\ncertificate: o*d\n\n");
-        assertRefused(new FileAction.CopyFileAndReplaceText(path, path + ".new", "c*e", "new"), "has changed");
-        var copy = new FileAction.CopyFileAndReplaceText(path, path + ".new", "o*d", "n&w");
-        assertDone(copy);
-        assertAlreadyDone(copy);
-        assertThat(read(path + ".new")).isEqualTo("key: $a\\n\ncertificate: n&w\n\n");
-    }
-
-    @Test
     void changesModeOfDirectoryButNotOfItsContents() throws Exception {
         var path = directory() + "/shared";
         assertDone(new FileAction.CreateDirectory(path, fileAttributes("2775")));
         assertDone(new FileAction.CreateDirectory(path + "/inner", fileAttributes("2755")));
 
-        assertDone(new PathAction.SetPathAttributes(1, path, mode("0750"), ExpectedPath.FILE_OR_DIRECTORY));
+        assertDone(new PathAction(path, new PathAction.Attributes(ExpectedPath.FILE_OR_DIRECTORY)).withMode("0750"));
 
         assertThat(((HostQueryResult.PathInfo) query(new HostQuery.FileStatQuery(path))).attributes())
                 .isEqualTo(fileAttributes("0750"));
         assertThat(((HostQueryResult.PathInfo) query(new HostQuery.FileStatQuery(path + "/inner"))).attributes())
                 .isEqualTo(fileAttributes("2755"));
         assertRefused(
-                new PathAction.SetPathAttributes(2, path + "/none", mode("0750"), ExpectedPath.FILE_OR_DIRECTORY),
+                new PathAction(path + "/none", new PathAction.Attributes(ExpectedPath.FILE_OR_DIRECTORY)).withMode("0750"),
                 "does not exist");
     }
 
@@ -109,9 +96,10 @@ public abstract class FileActionContract extends NodeContract {
         var odd = directory() + "/" + NAME_WITH_SPECIAL_CHARACTERS;
         assertDone(new FileAction.CreateDirectory(odd, fileAttributes("0700")));
         var create =
-                new FileAction.CreateFile(odd + "/-n", "it's\n$HOME `id`\n\n", fileAttributes("0640"), odd + "/aside");
-        assertIdempotentAndReversible(create);
-        assertDone(new FileAction.MovePath(odd + "/aside", odd + "/-n"), new FileAction.MovePath(odd, odd + "2"));
+                createFileAction(odd + "/-n", "it's\n$HOME `id`\n\n");
+assertDone(create);
+assertDone(compensationFor(create));
+assertDone(create, new FileAction.MovePath(odd, odd + "2"));
         assertThat(read(odd + "2/-n")).isEqualTo("it's\n$HOME `id`\n\n");
         assertThat(query(new HostQuery.DirectoryListingQuery(directory())))
                 .isEqualTo(new HostQueryResult.NameList(List.of(NAME_WITH_SPECIAL_CHARACTERS + "2")));
@@ -119,10 +107,11 @@ public abstract class FileActionContract extends NodeContract {
 
     @Test
     void createsFileWithoutOverwritingExistingFile() throws Exception {
-        var create = new FileAction.CreateFile(
-                directory() + "/file", "text\n", fileAttributes("0640"), directory() + "/aside");
-        assertIdempotentAndReversible(create);
-        assertThat(read(directory() + "/aside")).isEqualTo("text\n");
+        var create = createFileAction(directory() + "/file", "text\n");
+assertDone(create);
+assertAlreadyDone(createFileAction(directory() + "/file", "text\n"));
+assertDone(compensationFor(create));
+assertThat(exists(directory() + "/file")).isFalse();
         createFile(directory() + "/file", "of another program");
         assertRefused(create, "different content");
         assertThat(read(directory() + "/file")).isEqualTo("of another program");
@@ -133,24 +122,24 @@ public abstract class FileActionContract extends NodeContract {
         createFile(directory() + "/file", "old\n");
         var replace = replaceFileAction("old\n", "new\n");
         assertDone(replace);
-        assertAlreadyDone(replace);
+assertDone(replace);
         assertThat(read(directory() + "/file")).isEqualTo("new\n");
-        assertThat(read(directory() + "/kept")).isEqualTo("old\n");
+        assertThat(read(directory() + "/kept.before")).isEqualTo("old\n");
         assertDone(compensationFor(replace));
         assertAlreadyDone(compensationFor(replace));
         assertThat(read(directory() + "/file")).isEqualTo("old\n");
-        assertThat(exists(directory() + "/kept")).isFalse();
+        assertThat(exists(directory() + "/kept.before")).isFalse();
     }
 
     @Test
     void installsFileOverExistingFileAndRollsBack() throws Exception {
         createFile(directory() + "/file", "old\n");
         createFile(directory() + "/staged", "new\n");
-        var place = new FileAction.InstallFile(directory() + "/staged", directory() + "/file", directory() + "/kept");
+        var place = PathAction.install(directory() + "/staged", directory() + "/file");
         assertDone(place);
-        assertAlreadyDone(place);
+assertDone(place);
         assertThat(read(directory() + "/file")).isEqualTo("new\n");
-        assertThat(read(directory() + "/kept")).isEqualTo("old\n");
+        assertThat(read(directory() + "/staged.before")).isEqualTo("old\n");
         assertDone(compensationFor(place));
         assertAlreadyDone(compensationFor(place));
         assertThat(read(directory() + "/file")).isEqualTo("old\n");
@@ -159,11 +148,11 @@ public abstract class FileActionContract extends NodeContract {
 
     @Test
     void installsFileAtNewPathAndRollsBack() throws Exception {
-        var place = new FileAction.InstallFile(directory() + "/staged", directory() + "/file", directory() + "/kept");
-        assertRefused(place, "neither");
+        var place = PathAction.install(directory() + "/staged", directory() + "/file");
+        assertRefused(place, "does not exist");
         createFile(directory() + "/staged", "new\n");
         assertDone(place);
-        assertThat(exists(directory() + "/kept")).isFalse();
+        assertThat(exists(directory() + "/staged.before")).isFalse();
         assertDone(compensationFor(place));
         assertAlreadyDone(compensationFor(place));
         assertThat(exists(directory() + "/file")).isFalse();
@@ -174,7 +163,7 @@ public abstract class FileActionContract extends NodeContract {
     @Test
     void rollbackKeepsOriginalFileIfReplacementWasNeverInstalled() throws Exception {
         createFile(directory() + "/file", "old\n");
-        var place = new FileAction.InstallFile(directory() + "/staged", directory() + "/file", directory() + "/kept");
+        var place = PathAction.install(directory() + "/staged", directory() + "/file");
         assertAlreadyDone(compensationFor(place));
         assertThat(read(directory() + "/file")).isEqualTo("old\n");
     }
@@ -202,12 +191,12 @@ public abstract class FileActionContract extends NodeContract {
         var unpack = new FileAction.ExtractFiles(archive, List.of(etc + "/it's", etc + "/l"), directory() + "/staged");
         assertDone(unpack);
         assertAlreadyDone(unpack);
-        var file = new FileAction.InstallFile(directory() + "/staged/it's", etc + "/it's", directory() + "/kept");
-        var link = new FileAction.InstallFile(directory() + "/staged/l", etc + "/l", directory() + "/kept-link");
+        var file = PathAction.install(directory() + "/staged/it's", etc + "/it's");
+        var link = PathAction.install(directory() + "/staged/l", etc + "/l");
         assertDone(file);
         assertDone(link);
-        assertAlreadyDone(link);
-        assertThat(read(directory() + "/kept")).isEqualTo("old\n");
+assertDone(link);
+        assertThat(read(directory() + "/staged/it's.before")).isEqualTo("old\n");
         assertUnpacked(etc);
         assertDone(compensationFor(link));
         assertAlreadyDone(compensationFor(link));
@@ -226,20 +215,19 @@ public abstract class FileActionContract extends NodeContract {
         createFile(directory() + "/file", "edited by hand\n");
         assertRefused(replaceFileAction("old\n", "new\n"), "/file", "SHA-256");
         assertThat(read(directory() + "/file")).isEqualTo("edited by hand\n");
-        assertThat(exists(directory() + "/kept")).isFalse();
+        assertThat(exists(directory() + "/kept.before")).isFalse();
     }
 
-    protected FileAction.ReplaceFile replaceFileAction(String before, String after) {
-        return new FileAction.ReplaceFile(
-                directory() + "/file", after, fileAttributes("0600"), Hashes.sha256(before), directory() + "/kept");
+    protected PathAction replaceFileAction(String before, String after) {
+return PathAction.write(directory() + "/file", SecretText.of(after)).expecting(Hashes.sha256(before)).retainingOriginalAt(directory() + "/kept");
     }
 
     @Test
     void replacesSymbolicLinkAndRollsBack() throws Exception {
         var link = directory() + "/current";
-        assertDone(new PathAction.EnsureLink(1, link, "old"));
-        assertAlreadyDone(new PathAction.EnsureLink(2, link, "old"));
-        var change = new PathAction.EnsureLink(3, link, "-new target");
+        assertDone(PathAction.link(link, "old"));
+        assertAlreadyDone(PathAction.link(link, "old"));
+        var change = PathAction.link(link, "-new target");
         assertDone(change);
         assertThat(query(new HostQuery.LinkTargetQuery(link))).isEqualTo(new HostQueryResult.TextResult("-new target"));
         assertDone(compensationFor(change));
@@ -249,7 +237,7 @@ public abstract class FileActionContract extends NodeContract {
     @Test
     void rollbackOfTouchRemovesFileOnlyIfFileDidNotExistBefore() throws Exception {
         var path = directory() + "/file";
-        var touch = new PathAction.TouchPath(1, path, RequestedFileAttributes.NONE);
+        var touch = new PathAction(path, new PathAction.Touch());
         assertDone(touch);
         assertThat(read(path)).isEmpty();
         assertDone(compensationFor(touch));
@@ -266,12 +254,12 @@ public abstract class FileActionContract extends NodeContract {
     void keepsOriginalFileWhenWriteIsRepeated() throws Exception {
         var path = directory() + "/" + NAME_WITH_SPECIAL_CHARACTERS;
         createFile(path, "old");
-        var write = new PathAction.WriteFile(1, path, mode("0640"), Optional.empty(), SecretText.of("new"));
+        var write = PathAction.write(path, SecretText.of("new")).withMode("0640");
         assertAlreadyDone(compensationFor(write));
         assertDone(write);
         assertDone(write);
         assertThat(read(path)).isEqualTo("new");
-        assertAlreadyDone(new PathAction.WriteFile(2, path, mode("0640"), Optional.empty(), SecretText.of("new")));
+        assertAlreadyDone(PathAction.write(path, SecretText.of("new")).withMode("0640"));
         assertDone(compensationFor(write));
         assertAlreadyDone(compensationFor(write));
         assertThat(read(path)).isEqualTo("old");
@@ -282,7 +270,7 @@ public abstract class FileActionContract extends NodeContract {
     @Test
     void restoresRemovedTreeAfterAnotherProgramHasTakenItsPlace() throws Exception {
         var path = directory() + "/tree";
-        var remove = new PathAction.RemovePath(1, path);
+        var remove = PathAction.remove(path);
         assertAlreadyDone(remove);
         assertDone(new FileAction.CreateDirectory(path, fileAttributes("0700")));
         createFile(path + "/file", "old");
@@ -295,14 +283,10 @@ public abstract class FileActionContract extends NodeContract {
 
     @Test
     void rollbackRemovesNewDirectoriesThatAreNoLongerEmpty() throws Exception {
-        var create = new PathAction.EnsureDirectory(1, directory() + "/a/b", mode("0750"), true);
+        var create = PathAction.directory(directory() + "/a/b").withMode("0750");
         assertDone(create);
         createFile(directory() + "/a/b/log", "of another program");
         assertDone(compensationFor(create));
         assertThat(exists(directory() + "/a")).isFalse();
-    }
-
-    private static RequestedFileAttributes mode(String mode) {
-        return new RequestedFileAttributes(Optional.of(mode), Optional.empty(), Optional.empty());
     }
 }

@@ -2,8 +2,8 @@ package dev.runbook.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.LongStream;
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.RollbackStrategy;
@@ -18,6 +18,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import dev.runbook.api.action.WriteOptions;
+import java.util.Objects;
+import java.util.stream.Stream;
+import dev.runbook.api.action.PathAction;
+import dev.runbook.api.model.SecretText;
+import java.util.IdentityHashMap;
+import java.util.Map;
 
 /**
  * The base class of the tests that every {@code Node} implementation must pass. Provides a locked host and an empty
@@ -67,8 +74,16 @@ public abstract class NodeContract {
     /** The byte counts from each transfer progress report. */
     protected final List<Long> transferredBytes = new CopyOnWriteArrayList<>();
 
+    /** An action shares its record with its repetitions and with the result of {@link #compensationFor}. */
+    private final Map<Action, String> records = new IdentityHashMap<>();
+
+    private String nameRecord(Action action) {
+        records.putIfAbsent(action, "1." + (records.size() + 1));
+        return Objects.requireNonNull(records.get(action));
+    }
+
     protected List<ActionResult> executeWithEpoch(long epoch, Action... actions) {
-        var batch = new ActionBatch(RUN, epoch, number, List.of(actions));
+        var batch = new ActionBatch(RUN, epoch, LongStream.range(number, number + actions.length).boxed().toList(), Stream.of(actions).map(this::nameRecord).toList(), List.of(actions));
         number += actions.length;
         var reported = new ArrayList<ActionResult>();
         var result = node.execute(batch, new ActionListener() {
@@ -109,7 +124,11 @@ public abstract class NodeContract {
     }
 
     protected void createFile(String path, String content) {
-        assertDone(new FileAction.CreateFile(path, content, fileAttributes("0600"), directory() + "/aside"));
+        assertDone(createFileAction(path, content));
+    }
+
+    protected static PathAction createFileAction(String path, String content) {
+        return PathAction.write(path, SecretText.of(content)).withMode("0600").expecting(WriteOptions.MISSING);
     }
 
     protected void assertDone(Action... actions) {
@@ -139,13 +158,15 @@ public abstract class NodeContract {
                         fenced -> assertThat(fenced.failure().summary()).contains(messageParts));
     }
 
-    protected static Action[] compensationFor(Action action) {
-        return switch (action.rollbackStrategy()) {
+    protected Action[] compensationFor(Action action) {
+ var undo = switch (action.rollbackStrategy()) {
             case RollbackStrategy.CompensatingActions(var actions) -> actions.toArray(Action[]::new);
             case RollbackStrategy.NoOpRollback _,
                     RollbackStrategy.PermanentChange _,
-                    RollbackStrategy.UnsupportedRollback _ -> new Action[0];
-        };
+                    RollbackStrategy.UnsupportedRollback _ -> new Action[0]; };
+var record = nameRecord(action);
+Stream.of(undo).forEach(each -> records.put(each, record));
+return undo;
     }
 
     /** Asserts that the action and its compensation both succeed and are idempotent. */

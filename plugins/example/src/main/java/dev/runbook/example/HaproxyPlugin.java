@@ -9,10 +9,9 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.NullMarked;
 
-/** Adds the step type {@code haproxy-server}. The page docs/how-to/write-a-step-type.md explains this plugin. */
-@NullMarked
+/** Adds the step types {@code ini-value} and {@code haproxy-server}, which docs/how-to/write-a-step-type.md explains. */
+
 public final class HaproxyPlugin implements Plugin {
     @Override
     public int apiVersion() {
@@ -26,12 +25,12 @@ public final class HaproxyPlugin implements Plugin {
 
     @Override
     public List<StepType<?>> steps() {
-        return List.of(new ServerStep());
+        return List.of(new IniValueStep(), new ServerStep());
     }
 
     @Override
     public List<Class<?>> storedTypes() {
-        return List.of(ServerAction.class);
+        return List.of(IniValueStep.SetValue.class, ServerAction.class);
     }
 
     public enum State {
@@ -69,10 +68,9 @@ public final class HaproxyPlugin implements Plugin {
         @Override
         public StepPlan plan(Parameters parameters, StepContext context) {
             var state = parameters.state().name().toLowerCase(Locale.ROOT);
-            // A run may change one server several times, and each change needs its own record.
-            var record = "haproxy-" + context.stepIndex();
+            
             return StepPlan.PlannedActions.of(
-                    List.of(new ServerAction.SetState(parameters.socket(), parameters.server(), state, record)));
+                    List.of(new ServerAction.SetState(parameters.socket(), parameters.server(), state)));
         }
     }
 }

@@ -10,10 +10,9 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.Objects;
-import org.jspecify.annotations.NullMarked;
 
 /** Changes the administrative state of a server through HAProxy's runtime API. */
-@NullMarked
+
 sealed interface ServerAction extends PluginAction {
     ShellScript SCRIPT = ShellScript.of(ServerAction.class, "haproxy.sh");
 
@@ -27,10 +26,10 @@ sealed interface ServerAction extends PluginAction {
      * Records the state of a server, and then sets it.
      *
      * @param state {@code ready}, {@code drain} or {@code maint}
-     * @param record the name of the record, which is unique within the run
+     
      */
     @StoredName("haproxy.set-state")
-    record SetState(String socket, String server, String state, String record) implements ServerAction {
+    record SetState(String socket, String server, String state) implements ServerAction {
         @Override
         public String describe() {
             return "set the state of " + server + " to " + state;
@@ -38,12 +37,12 @@ sealed interface ServerAction extends PluginAction {
 
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return RollbackStrategy.ofActions(new RestoreState(socket, server, record));
+            return RollbackStrategy.ofActions(new RestoreState(socket, server));
         }
 
         @Override
         public Execution execution(ActionId id) {
-            return SCRIPT.call("haproxy_set_state", socket, server, state, record);
+            return SCRIPT.call("haproxy_set_state", socket, server, state, id.record());
         }
 
         @Override
@@ -52,32 +51,27 @@ sealed interface ServerAction extends PluginAction {
             if (previous.equals(state)) {
                 return new ActionResult.UnchangedResult(Duration.ZERO);
             }
-            host.runRecords().putIfAbsent(record, previous);
+            host.record().putIfAbsent("state", previous);
             return new ActionResult.SuccessResult(Duration.ZERO);
         }
     }
 
     /** Sets the recorded state again. Without a record, the server was never changed. */
     @StoredName("haproxy.restore-state")
-    record RestoreState(String socket, String server, String record) implements ServerAction {
+    record RestoreState(String socket, String server) implements ServerAction {
         @Override
         public String describe() {
             return "restore the previous state of " + server;
         }
 
         @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("this action runs only in a rollback");
-        }
-
-        @Override
         public Execution execution(ActionId id) {
-            return SCRIPT.call("haproxy_restore_state", socket, server, record);
+            return SCRIPT.call("haproxy_restore_state", socket, server, id.record());
         }
 
         @Override
         public ActionResult simulate(SimulatedHost host) {
-            var recorded = host.runRecords().remove(record);
+            var recorded = host.record().remove("state");
             if (recorded == null) {
                 return new ActionResult.UnchangedResult(Duration.ZERO);
             }

@@ -4,15 +4,15 @@ haproxy_set_state() { # socket server state record
     haproxy_read_state "$1" "$2" || rb_refuse "cannot read the state of $2: $haproxy_reply"
     [ "$haproxy_state" != "$3" ] || rb_exit_already_done
     # A repeated attempt keeps the first record.
-    [ -s "$rb_run/$4" ] || printf '%s\n' "$haproxy_state" >"$rb_run/$4"
-    sync -- "$rb_run/$4" "$rb_run"
+    [ -s "$rb_run/haproxy-$4" ] || printf '%s\n' "$haproxy_state" >"$rb_run/haproxy-$4"
+    sync -- "$rb_run/haproxy-$4" "$rb_run"
     haproxy_write_state "$1" "$2" "$3"
 }
 
 haproxy_restore_state() { # socket server record
-    [ -s "$rb_run/$3" ] || rb_exit_already_done
-    haproxy_write_state "$1" "$2" "$(cat -- "$rb_run/$3")"
-    rm -- "$rb_run/$3"
+    [ -s "$rb_run/haproxy-$3" ] || rb_exit_already_done
+    haproxy_write_state "$1" "$2" "$(cat -- "$rb_run/haproxy-$3")"
+    rm -- "$rb_run/haproxy-$3"
 }
 
 # HAProxy reports errors only in the text of its reply, so the state is read back.

@@ -1,25 +1,22 @@
 package dev.runbook.system;
 
-import dev.runbook.api.action.BlockEdit;
-import dev.runbook.api.action.PathAction.EditFile.IfMissing;
+import dev.runbook.api.action.PathAction;
+import dev.runbook.api.action.PathAction.IfMissing;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
-import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
-import dev.runbook.api.step.FactRequest;
-import dev.runbook.api.step.StepContext;
-import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.FileStepType;
 import dev.runbook.system.LineInFileStep.State;
 import java.util.List;
 import java.util.Optional;
 
 /** Sets or removes the lines between two markers in a file on a host. */
-public final class BlockInFileStep extends AbstractStepType<BlockInFileStep.Parameters> {
+public final class BlockInFileStep extends FileStepType<BlockInFileStep.Parameters> {
     private static final String MARK = "{mark}";
 
     public record Parameters(
-            @Doc(FileEditPlanner.PATH_DOC) String path,
+            @Doc(PathSteps.EDITED_PATH_DOC) String path,
 
             @Doc("The lines between the markers. May contain secrets. An empty or missing value removes the block.")
             Optional<SecretText> block,
@@ -43,11 +40,10 @@ public final class BlockInFileStep extends AbstractStepType<BlockInFileStep.Para
             @Doc("Whether a blank line separates the block from the text after it.") @Default("false")
             boolean appendNewline,
 
-            @Doc(FileEditPlanner.INSERT_AFTER_DOC) Optional<String> insertafter,
-            @Doc(FileEditPlanner.INSERT_BEFORE_DOC) Optional<String> insertbefore,
+            @Doc(PathSteps.INSERT_AFTER_DOC) Optional<String> insertafter,
+            @Doc(PathSteps.INSERT_BEFORE_DOC) Optional<String> insertbefore,
 
-            @Doc(FileEditPlanner.CREATE_DOC) @Default("false")
-            boolean create,
+            @Doc(PathSteps.CREATE_DOC) @Default("false") boolean create,
 
             @Doc(PathSteps.FILE_MODE_DOC) Optional<String> mode,
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
@@ -55,10 +51,10 @@ public final class BlockInFileStep extends AbstractStepType<BlockInFileStep.Para
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
             @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup) {
         public Parameters {
-            FileEditPlanner.checkParameters(path, insertafter, insertbefore, validate);
+            PathSteps.checkEditParameters(path, insertafter, insertbefore, validate);
             var attributes = RequestedFileAttributes.parse(mode, owner, group);
             block.filter(_ -> state == State.PRESENT)
-                    .ifPresent(text -> FileWritePlanner.requirePrivateModeForSecrets(text, attributes));
+                    .ifPresent(text -> PathSteps.requirePrivateModeForSecrets(text, attributes));
             new BlockEdit(
                             block.filter(_ -> state == State.PRESENT).orElse(SecretText.of("")),
                             marker.replace(MARK, markerBegin),
@@ -70,7 +66,7 @@ public final class BlockInFileStep extends AbstractStepType<BlockInFileStep.Para
                     .validate();
         }
 
-        FileEditPlanner createPlanner() {
+        PathAction toChange() {
             boolean isPresent = state == State.PRESENT;
             var edit = new BlockEdit(
                     block.filter(_ -> isPresent).orElse(SecretText.of("")),
@@ -81,8 +77,9 @@ public final class BlockInFileStep extends AbstractStepType<BlockInFileStep.Para
                     isPresent && prependNewline,
                     isPresent && appendNewline);
             var ifMissing = !create ? IfMissing.FAIL : isPresent ? IfMissing.CREATE : IfMissing.SKIP;
-            return new FileEditPlanner(
-                    path, edit, ifMissing, RequestedFileAttributes.parse(mode, owner, group), validate);
+            return PathAction.edit(path, edit, ifMissing)
+                    .withAttributes(RequestedFileAttributes.parse(mode, owner, group))
+                    .validatedBy(validate);
         }
     }
 
@@ -95,12 +92,7 @@ public final class BlockInFileStep extends AbstractStepType<BlockInFileStep.Para
     }
 
     @Override
-    public List<FactRequest> listFactRequests(Parameters parameters) {
-        return parameters.createPlanner().listFactRequests();
-    }
-
-    @Override
-    public StepPlan plan(Parameters parameters, StepContext context) {
-        return parameters.createPlanner().plan(context);
+    protected List<PathAction> listChanges(Parameters parameters) {
+        return List.of(parameters.toChange());
     }
 }

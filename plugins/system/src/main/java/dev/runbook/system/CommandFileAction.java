@@ -26,9 +26,9 @@ sealed interface CommandFileAction extends PluginAction {
         return List.of(new Effect.ChangesPath(path()));
     }
 
-    /** Copies a file to the run's directory under the name {@code record}, or records that the file is missing. */
+    /** Copies a file to the run's directory , or records that the file is missing. */
     @StoredName("command.save-file")
-    record SaveFile(String path, String record) implements CommandFileAction {
+    record SaveFile(String path) implements CommandFileAction {
         @Override
         public String describe() {
             return "save " + path + " for a rollback";
@@ -41,39 +41,40 @@ sealed interface CommandFileAction extends PluginAction {
 
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return RollbackStrategy.ofActions(new RestoreFile(path, record));
+            return RollbackStrategy.ofActions(new RestoreFile(path));
         }
 
         @Override
         public Execution execution(ActionId id) {
-            return SystemChange.SCRIPT.call("system_save_command_file", path, record);
+            return SystemChange.SCRIPT.call("system_save_command_file", path, "system-command-file-" + id.record());
         }
 
         @Override
         public ActionResult simulate(SimulatedHost host) {
-            host.runRecords()
+            host.record()
                     .putIfAbsent(
-                            record, host.readFile(path).map(text -> "+" + text).orElse(""));
+                            path, host.readFile(path).map(text -> "+" + text).orElse(""));
             return new ActionResult.SuccessResult(Duration.ZERO);
         }
     }
 
     /** Records what the command has left, so that {@link RestoreFile} can recognize a later edit. */
     @StoredName("command.record-file")
-    record RecordFile(String path, String record) implements CommandFileAction {
+    record RecordFile(String path) implements CommandFileAction {
         @Override
         public String describe() {
             return "record the new version of " + path;
         }
 
+        /** Returns no undo, because the action writes only to the run's directory. */
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the action writes only to the run's directory");
+            return RollbackStrategy.NONE;
         }
 
         @Override
         public Execution execution(ActionId id) {
-            return SystemChange.SCRIPT.call("system_record_command_file", record);
+            return SystemChange.SCRIPT.call("system_record_command_files");
         }
 
         @Override
@@ -84,25 +85,20 @@ sealed interface CommandFileAction extends PluginAction {
 
     /** Returns a file to the state that {@link SaveFile} recorded, and retains a later edit. */
     @StoredName("command.restore-file")
-    record RestoreFile(String path, String record) implements CommandFileAction {
+    record RestoreFile(String path) implements CommandFileAction {
         @Override
         public String describe() {
             return "restore " + path;
         }
 
         @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the action is part of a rollback");
-        }
-
-        @Override
         public Execution execution(ActionId id) {
-            return SystemChange.SCRIPT.call("system_restore_command_file", record);
+            return SystemChange.SCRIPT.call("system_restore_command_file", "system-command-file-" + id.record());
         }
 
         @Override
         public ActionResult simulate(SimulatedHost host) {
-            var saved = host.runRecords().remove(record);
+            var saved = host.record().remove(path);
             if ("".equals(saved)) {
                 host.readFile(path).ifPresent(_ -> host.removeFile(path));
             } else if (saved != null) {

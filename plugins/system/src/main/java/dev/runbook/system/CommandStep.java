@@ -182,14 +182,9 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
                         Optional.empty(),
                         Optional.empty()));
         var actions = new ArrayList<Action>();
-        var afterwards = new ArrayList<Action>();
-        for (var path : parameters.changes()) {
-            var record = "system-command-file-" + context.stepIndex() + "-" + actions.size();
-            actions.add(new CommandFileAction.SaveFile(path, record));
-            afterwards.add(new CommandFileAction.RecordFile(path, record));
-        }
+        parameters.changes().forEach(path -> actions.add(new CommandFileAction.SaveFile(path)));
         actions.add(program);
-        actions.addAll(afterwards);
+        parameters.changes().forEach(path -> actions.add(new CommandFileAction.RecordFile(path)));
         return StepPlan.PlannedActions.of(actions);
     }
 }

@@ -1,6 +1,10 @@
 package dev.runbook.system;
 
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.PathAction;
+import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
@@ -10,6 +14,7 @@ import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.FilePlanner;
 import dev.runbook.api.step.LocalFileChecks;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.RelativeToRunbook;
@@ -21,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 
@@ -91,12 +97,15 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
                     .mode();
             var attributes = RequestedFileAttributes.parse(mode.filter(text -> !text.equals(PRESERVE)), owner, group);
             PathSteps.checkValidator(validate);
-            content.ifPresent(text -> FileWritePlanner.requirePrivateModeForSecrets(text, attributes));
+            content.ifPresent(text -> PathSteps.requirePrivateModeForSecrets(text, attributes));
         }
 
         Optional<HostToHostCopy> findHostToHostCopy() {
             return srcHost.map(host -> new HostToHostCopy(
-                    host, hostSource().orElseThrow(), dest, sourceName().orElseThrow()));
+                    host,
+                    hostSource().orElseThrow(),
+                    destination(),
+                    sourceName().orElseThrow()));
         }
 
         boolean preservesMode() {
@@ -108,7 +117,7 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
         }
 
         Optional<String> hostSource() {
-            return src.filter(_ -> remoteSrc).map(source -> PathSteps.tidy(source.text()));
+            return src.filter(_ -> remoteSrc).map(source -> PathResolution.tidy(source.text()));
         }
 
         /** Returns the name that the source gets in a directory, or empty if only its contents are copied. */
@@ -117,8 +126,32 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
                     .map(source -> String.valueOf(source.local().getFileName()));
         }
 
-        RequestedFileAttributes attributes() {
-            return RequestedFileAttributes.parse(mode.filter(text -> !text.equals(PRESERVE)), owner, group);
+        Destination destination() {
+            return new Destination(
+                    dest,
+                    RequestedFileAttributes.parse(mode.filter(text -> !text.equals(PRESERVE)), owner, group),
+                    force,
+                    validate,
+                    directoryMode);
+        }
+
+        /** Returns the changes of a step that needs no transfer. */
+        List<PathAction> listChanges() {
+            if (content.isPresent()) {
+                return destination().listChanges("", new PathAction.Text(Optional.empty(), content.get()));
+            }
+            var copy = destination()
+                    .write(
+                            dest,
+                            new PathAction.Copy(
+                                    hostSource().orElseThrow(),
+                                    sourceName().orElse(""),
+                                    preservesMode(),
+                                    Optional.empty(),
+                                    /* isSecret= */ false));
+            return PathSteps.namesDirectory(dest)
+                    ? List.of(destination().createDirectory(dest, false), copy)
+                    : List.of(copy);
         }
     }
 
@@ -134,7 +167,7 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
 
     @Override
     public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
-        return FileWritePlanner.buildStepConditions(parameters);
+        return PathSteps.buildStepConditions(parameters);
     }
 
     @Override
@@ -150,19 +183,14 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters) {
-        if (parameters.srcHost().isPresent()) {
-            return PathSteps.listFactRequests(
-                    parameters.attributes(),
-                    parameters.findHostToHostCopy().orElseThrow().listFactRequests());
-        }
-        var paths = new ArrayList<>(
-                FileWritePlanner.listFactRequests(parameters.dest(), parameters.sourceName(), parameters.content()));
-        parameters.hostSource().ifPresent(source -> {
-            paths.add(new FactRequest.PathRequest(source, true));
-            paths.add(new FactRequest.QueryRequest(PathComparisons.TreeQuery.forCopy(
-                    source, parameters.dest(), parameters.sourceName().orElse(""), !parameters.force())));
-        });
-        return PathSteps.listFactRequests(parameters.attributes(), paths);
+        return parameters
+                .findHostToHostCopy()
+                .map(HostToHostCopy::listFactRequests)
+                .orElseGet(() -> parameters.localSource().isPresent()
+                        ? parameters
+                                .destination()
+                                .listFactRequests(parameters.sourceName().orElse(""), /* isSecret= */ false)
+                        : FilePlanner.listFactRequests(parameters.listChanges()));
     }
 
     @Override
@@ -186,7 +214,8 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
         var source = parameters.localSource().orElseThrow();
         var top = parameters.dest() + "/" + parameters.sourceName().orElse("");
         var targets = new LinkedHashMap<Path, String>();
-        files.listTree(source).forEach(path -> targets.put(path, PathSteps.tidy(top + "/" + source.relativize(path))));
+        files.listTree(source)
+                .forEach(path -> targets.put(path, PathResolution.tidy(top + "/" + source.relativize(path))));
         if (parameters.sourceName().isEmpty()) {
             targets.remove(source);
         }
@@ -195,38 +224,16 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return PathSteps.planWithAttributes(
-                context,
-                parameters.attributes(),
-                attributes -> planCopy(
-                        parameters,
-                        new FileWritePlanner(
-                                context,
-                                parameters.dest(),
-                                attributes,
-                                PathSteps.createWriteOptions(context, parameters.force(), parameters.validate()),
-                                PathSteps.applyUmask(context, parameters.directoryMode()))));
-    }
-
-    private static StepPlan planCopy(Parameters parameters, FileWritePlanner planner) {
-        if (parameters.content().isPresent()) {
-            return planner.planTextWrite(Optional.empty(), parameters.content().get());
+        if (parameters.localSource().isEmpty()) {
+            return parameters
+                    .findHostToHostCopy()
+                    .map(copy -> copy.plan(context))
+                    .orElseGet(() -> FilePlanner.plan(parameters.listChanges(), context));
         }
-        if (parameters.srcHost().isPresent()) {
-            return parameters.findHostToHostCopy().orElseThrow().plan(planner);
-        }
-        if (parameters.remoteSrc()) {
-            return planner.planHostCopy(
-                    parameters.hostSource().orElseThrow(),
-                    parameters.sourceName().orElse(""),
-                    parameters.preservesMode());
-        }
-        var source = parameters.localSource().orElseThrow();
-        var files = planner.context().files();
+        var source = parameters.localSource().get();
+        var files = context.files();
         try {
-            return files.isDirectory(source)
-                    ? planner.planTreeUpload(listTargets(parameters, files), parameters.preservesMode())
-                    : planner.planUpload(source, parameters.preservesMode());
+            return FilePlanner.plan(listUploads(parameters, source, context), context);
         } catch (IOException e) {
             return StepPlan.PlanningFailure.createFailure(
                     files.isDirectory(source)
@@ -236,5 +243,38 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
                                     "repair or remove that path")
                             : LocalFileChecks.createMissingFileProblem(source, MISSING_SOURCE_HINT));
         }
+    }
+
+    private static List<Action> listUploads(Parameters parameters, Path source, StepContext context)
+            throws IOException {
+        var destination = parameters.destination();
+        var actions = new ArrayList<Action>();
+        boolean isTree = context.files().isDirectory(source);
+        var targets = isTree
+                ? listTargets(parameters, context.files())
+                : Map.of(
+                        source,
+                        parameters.dest()
+                                + (PathSteps.namesDirectory(parameters.dest()) ? "/" + source.getFileName() : ""));
+        if (isTree || PathSteps.namesDirectory(parameters.dest())) {
+            actions.add(destination.createDirectory(parameters.dest(), false));
+        }
+        for (var target : targets.entrySet()) {
+            var local = target.getKey();
+            if (context.files().isDirectory(local)) {
+                actions.add(destination.createDirectory(target.getValue(), true));
+                continue;
+            }
+            var file = context.files().read(local).orElseThrow(() -> new IOException(local + " cannot be read"));
+            var staged = FilePlanner.toStagingPath(context, target.getValue());
+            var write = destination.write(
+                    target.getValue(),
+                    new PathAction.Upload(staged, String.valueOf(local.getFileName()), file.size(), file.sha256()));
+            actions.add(new TransferAction.SendFile(
+                    local, staged, file.size(), file.sha256(), PathAttributes.PRIVATE_FILE));
+            actions.add(
+                    parameters.preservesMode() ? write.withMode(context.files().readMode(local)) : write);
+        }
+        return actions;
     }
 }

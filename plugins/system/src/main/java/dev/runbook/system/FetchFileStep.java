@@ -55,7 +55,7 @@ public final class FetchFileStep extends AbstractStepType<FetchFileStep.Paramete
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters) {
-        return List.of(new FactRequest.PathRequest(PathSteps.tidy(parameters.src()), false));
+        return List.of(new FactRequest.PathRequest(PathResolution.tidy(parameters.src()), false));
     }
 
     @Override

@@ -1,23 +1,21 @@
 package dev.runbook.system;
 
 import dev.runbook.api.action.PathAction;
-import dev.runbook.api.action.PathAction.SetPathAttributes.ExpectedPath;
-import dev.runbook.api.action.PathPrediction;
+import dev.runbook.api.action.PathAction.ExpectedPath;
+import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RequestedFileAttributes;
-import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
-import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.FileStepType;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Creates a directory, a symbolic link or an empty file, removes a path, or sets the owner and mode of a path. */
-public final class FileStep extends AbstractStepType<FileStep.Parameters> {
+public final class FileStep extends FileStepType<FileStep.Parameters> {
     public enum DesiredState {
         FILE,
         DIRECTORY,
@@ -89,28 +87,6 @@ public final class FileStep extends AbstractStepType<FileStep.Parameters> {
                                 + " `absent`");
             }
         }
-
-        RequestedFileAttributes attributes() {
-            return RequestedFileAttributes.parse(mode, owner, group);
-        }
-
-        boolean hasState(DesiredState expected) {
-            return state.equals(Optional.of(expected));
-        }
-
-        boolean changesTree() {
-            return recurse && !attributes().isEmpty();
-        }
-
-        boolean changesLinkTarget() {
-            return hasState(DesiredState.LINK) && !attributes().isEmpty();
-        }
-
-        /** Returns the path for the action. A trailing slash becomes {@code /.}, which only a directory has. */
-        String pathOnHost() {
-            boolean requiresDirectory = PathSteps.namesDirectory(path) && !hasState(DesiredState.DIRECTORY);
-            return PathSteps.tidy(path) + (requiresDirectory ? "/." : "");
-        }
     }
 
     public FileStep() {
@@ -123,84 +99,57 @@ public final class FileStep extends AbstractStepType<FileStep.Parameters> {
     }
 
     @Override
-    public List<FactRequest> listFactRequests(Parameters parameters) {
-        var path = parameters.pathOnHost();
-        var requests = new ArrayList<FactRequest>();
-        requests.add(new FactRequest.PathRequest(path, false, parameters.src()));
-        if (parameters.changesLinkTarget()) {
-            requests.add(new FactRequest.PathRequest(path, false));
+    protected List<PathAction> listChanges(Parameters parameters) {
+        var attributes = RequestedFileAttributes.parse(parameters.mode(), parameters.owner(), parameters.group());
+        var state = parameters.state().orElse(DesiredState.FILE);
+        // A trailing slash becomes "/.", which only a directory has.
+        var path = PathResolution.tidy(parameters.path())
+                + (PathSteps.namesDirectory(parameters.path()) && state != DesiredState.DIRECTORY ? "/." : "");
+        var goal = switch (state) {
+            case FILE ->
+                new PathAction.Attributes(
+                        parameters.state().isPresent() ? ExpectedPath.FILE : ExpectedPath.FILE_OR_DIRECTORY);
+            case DIRECTORY -> new PathAction.Directory(/* updatesExisting= */ true);
+            case LINK -> new PathAction.Link(parameters.src().orElseThrow(), parameters.force());
+            case TOUCH -> new PathAction.Touch();
+            case ABSENT -> new PathAction.Absent();
+        };
+        var change = new PathAction(path, goal);
+        if (attributes.isEmpty()) {
+            return List.of(change);
         }
-        if (parameters.changesTree()) {
-            requests.add(new FactRequest.QueryRequest(PathComparisons.TreeQuery.forDirectory(path)));
+        if (state == DesiredState.LINK) {
+            return List.of(
+                    change,
+                    new PathAction(path, new PathAction.Attributes(ExpectedPath.OPTIONAL_TARGET))
+                            .withAttributes(attributes));
         }
-        return PathSteps.listFactRequests(parameters.attributes(), requests);
+        return parameters.recurse()
+                ? List.of(
+                        change.withAttributes(attributes),
+                        new PathAction(path, new PathAction.TreeAttributes()).withAttributes(attributes))
+                : List.of(change.withAttributes(attributes));
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return PathSteps.planWithAttributes(
-                context, parameters.attributes(), attributes -> planChange(parameters, attributes, context));
-    }
-
-    private static StepPlan planChange(Parameters parameters, RequestedFileAttributes attributes, StepContext context) {
-        var plan = new PathPlanBuilder(context);
-        plan.add(createAction(parameters, attributes, plan.nextNumber()));
-        if (parameters.changesLinkTarget()) {
-            var change = new PathAction.SetPathAttributes(
-                    plan.nextNumber(), parameters.pathOnHost(), attributes, ExpectedPath.OPTIONAL_TARGET);
-            if (plan.state().hasReliableFiles()
-                    && change.predict(plan.state()) instanceof PathPrediction.NoChange(var _, var note)) {
-                plan.addNote(note);
-            }
-            plan.add(change);
-        }
-        if (parameters.changesTree()
-                && !PathComparisons.TreeQuery.forDirectory(parameters.pathOnHost())
-                        .isUpToDate(context, attributes, attributes)) {
-            plan.add(new PathAction.SetTreeAttributes(plan.nextNumber(), parameters.pathOnHost(), attributes));
-        }
-        var result = plan.build();
-        if (parameters.hasState(DesiredState.ABSENT)
+        var plan = super.plan(parameters, context);
+        if (parameters.state().equals(Optional.of(DesiredState.ABSENT))
                 && parameters.path().contains("//")
-                && result instanceof PlannedActions planned
+                && plan instanceof PlannedActions planned
                 && !planned.actions().isEmpty()) {
+            var warning = Problem.onHost(
+                    context.host(),
+                    "empty-name-in-path",
+                    "the path " + parameters.path() + " has two adjacent slashes, so this step removes "
+                            + PathResolution.tidy(parameters.path()),
+                    "check whether a variable in the path is empty");
             return PlannedActions.builder()
                     .actions(planned.actions())
-                    .warnings(List.of(warnAboutEmptyName(parameters, context)))
+                    .notes(planned.notes())
+                    .warnings(List.of(warning.asWarning()))
                     .build();
         }
-        return result;
-    }
-
-    private static PathAction createAction(Parameters parameters, RequestedFileAttributes attributes, int number) {
-        var path = parameters.pathOnHost();
-
-        return switch (parameters.state().orElse(DesiredState.FILE)) {
-            case FILE ->
-                new PathAction.SetPathAttributes(
-                        number,
-                        path,
-                        attributes,
-                        parameters.state().isPresent() ? ExpectedPath.FILE : ExpectedPath.FILE_OR_DIRECTORY);
-            case DIRECTORY -> new PathAction.EnsureDirectory(number, path, attributes, /* updatesExisting= */ true);
-            case LINK ->
-                new PathAction.EnsureLink(
-                        number,
-                        path,
-                        parameters.src().orElseThrow(),
-                        parameters.force() ? Optional.of(true) : Optional.empty());
-            case TOUCH -> new PathAction.TouchPath(number, path, attributes);
-            case ABSENT -> new PathAction.RemovePath(number, path);
-        };
-    }
-
-    private static Problem warnAboutEmptyName(Parameters parameters, StepContext context) {
-        return Problem.onHost(
-                        context.host(),
-                        "empty-name-in-path",
-                        "the path " + parameters.path() + " has two adjacent slashes, so this step removes "
-                                + parameters.pathOnHost(),
-                        "check whether a variable in the path is empty")
-                .asWarning();
+        return plan;
     }
 }

@@ -5,6 +5,7 @@ import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.Checksum;
 import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.AbstractStepType;
@@ -95,8 +96,13 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
             CommandOptions.validate(environment, List.of(0));
         }
 
-        RequestedFileAttributes attributes() {
-            return RequestedFileAttributes.parse(mode, owner, group);
+        Destination destination() {
+            return new Destination(
+                    dest,
+                    RequestedFileAttributes.parse(mode, owner, group),
+                    /* force= */ true,
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         String fileName() {
@@ -126,16 +132,16 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
 
     @Override
     public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
-        return FileWritePlanner.buildStepConditions(parameters);
+        return PathSteps.buildStepConditions(parameters);
     }
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters) {
-        var requests = new ArrayList<>(FileWritePlanner.listFactRequests(
-                parameters.dest(), Optional.of(parameters.fileName()), /* hasSecrets= */ false));
+        var requests = new ArrayList<>(
+                parameters.destination().listFactRequests(parameters.fileName(), /* isSecret= */ false));
         findListQuery(parameters).map(FactRequest.QueryRequest::new).ifPresent(requests::add);
         findDigestQuery(parameters).map(FactRequest.QueryRequest::new).ifPresent(requests::add);
-        return PathSteps.listFactRequests(parameters.attributes(), requests);
+        return requests;
     }
 
     @Override
@@ -172,16 +178,14 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
                 new CommandOptions.HttpRequest(parameters.url(), parameters.headers(), Optional.empty()),
                 staged,
                 checksum,
-                PathSteps.tidy(parameters.dest()),
+                PathResolution.tidy(parameters.dest()),
                 parameters.fileName(),
                 listCurlOptions(parameters),
                 parameters.environment(),
                 context.timeoutOrDefault(DEFAULT_TIMEOUT));
-        return PathSteps.planWithAttributes(
-                context,
-                parameters.attributes(),
-                attributes -> new FileWritePlanner(context, parameters.dest(), attributes)
-                        .planTransfer(download, parameters.fileName(), sha256, /* isSecret= */ false));
+        return parameters
+                .destination()
+                .planTransfer(context, download, parameters.fileName(), sha256, /* isSecret= */ false);
     }
 
     private static Optional<FileDigestQuery> findDigestQuery(Parameters parameters) {

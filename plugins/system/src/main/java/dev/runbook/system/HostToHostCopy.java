@@ -3,10 +3,8 @@ package dev.runbook.system;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathResolution;
-import dev.runbook.api.model.PathState;
-import dev.runbook.api.model.PredictedHostState;
-import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.FilePlanner;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import java.util.ArrayList;
@@ -14,18 +12,16 @@ import java.util.List;
 import java.util.Optional;
 
 /** Plans a {@code copy} step whose source is a file on another host. */
-record HostToHostCopy(String sourceHost, String source, String dest, String fileName) {
+record HostToHostCopy(String sourceHost, String source, Destination destination, String fileName) {
     List<FactRequest> listFactRequests() {
-        var requests =
-                new ArrayList<>(FileWritePlanner.listFactRequests(dest, Optional.of(fileName), /* hasSecrets= */ true));
-        requests.add(new FactRequest.QueryRequest(createQuery(dest)));
+        var requests = new ArrayList<>(destination.listFactRequests(fileName, /* isSecret= */ true));
+        requests.add(new FactRequest.QueryRequest(createQuery(destination.dest())));
         requests.add(new FactRequest.OtherHostRequest(sourceHost, new FactRequest.PathRequest(source, false)));
         requests.add(new FactRequest.OtherHostRequest(sourceHost, new FactRequest.QueryRequest(createQuery(source))));
         return requests;
     }
 
-    StepPlan plan(FileWritePlanner planner) {
-        var context = planner.context();
+    StepPlan plan(StepContext context) {
         if (!context.facts().hosts().containsKey(sourceHost)) {
             return context.createPlanningFailure(
                     "no-source-host",
@@ -41,11 +37,13 @@ record HostToHostCopy(String sourceHost, String source, String dest, String file
                     "cannot copy " + source + " from " + sourceHost + ", because " + problem.get(),
                     "set `src` to the path of a file on " + sourceHost);
         }
-        if (hasSameContent(context) && hasAttributes(context.predictedHostState(), planner.attributes())) {
-            return StepPlan.PlannedActions.noOp(dest + " already has the requested content, owner and mode");
+        if (hasSameContent(context) && hasAttributes(context)) {
+            return StepPlan.PlannedActions.noOp(
+                    destination.dest() + " already has the requested content, owner and mode");
         }
         var timeout = context.timeoutOrDefault(PathAction.SLOW_DEADLINE);
-        return planner.planTransfer(
+        return destination.planTransfer(
+                context,
                 staged -> new TransferAction.RelayFile(sourceHost, source, staged, timeout),
                 fileName,
                 Optional.empty(),
@@ -54,22 +52,21 @@ record HostToHostCopy(String sourceHost, String source, String dest, String file
 
     private boolean hasSameContent(StepContext context) {
         var digests = createQuery(source).findDigests(context, sourceHost);
-        return PathSteps.hasInitialFiles(context.predictedHostState())
-                && PathSteps.hasInitialFiles(context.getPredictedStateOf(sourceHost))
+        return context.predictedHostState().hasInitialFiles()
+                && context.getPredictedStateOf(sourceHost).hasInitialFiles()
                 && digests.isPresent()
-                && digests.equals(createQuery(dest).findDigests(context, context.host()));
+                && digests.equals(createQuery(destination.dest()).findDigests(context, context.host()));
     }
 
-    private boolean hasAttributes(PredictedHostState host, RequestedFileAttributes requested) {
-        boolean isDirectory = PathResolution.resolve(host, dest, true)
-                instanceof PathResolution.Resolved(var _, PathState.Directory _);
-        return !requested.hasUnknownId()
-                && PathResolution.resolve(host, isDirectory ? dest + "/" + fileName : dest, false)
-                        instanceof PathResolution.Resolved file
-                && file.state()
-                        .findAttributes()
-                        .filter(found -> requested.applyTo(found).isEquivalentTo(found))
-                        .isPresent();
+    private boolean hasAttributes(StepContext context) {
+        var host = context.predictedHostState();
+        var file = destination.dest() + (PathResolution.isDirectory(host, destination.dest()) ? "/" + fileName : "");
+        var change = new PathAction(file, new PathAction.Attributes(PathAction.ExpectedPath.FILE))
+                .withAttributes(destination.attributes());
+        // A write replaces a symbolic link, so a link is never up to date.
+        return PathResolution.resolve(host, file, false).equals(PathResolution.resolve(host, file, true))
+                && FilePlanner.plan(List.of(change), context) instanceof StepPlan.PlannedActions planned
+                && planned.actions().isEmpty();
     }
 
     private FileDigestQuery createQuery(String path) {

@@ -1,27 +1,24 @@
 package dev.runbook.system;
 
-import dev.runbook.api.action.LineEdit;
-import dev.runbook.api.action.PathAction.EditFile.IfMissing;
+import dev.runbook.api.action.PathAction;
+import dev.runbook.api.action.PathAction.IfMissing;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
-import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
-import dev.runbook.api.step.FactRequest;
-import dev.runbook.api.step.StepContext;
-import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.FileStepType;
 import java.util.List;
 import java.util.Optional;
 
 /** Sets or removes a line in a file on a host. */
-public final class LineInFileStep extends AbstractStepType<LineInFileStep.Parameters> {
+public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters> {
     public enum State {
         PRESENT,
         ABSENT
     }
 
     public record Parameters(
-            @Doc(FileEditPlanner.PATH_DOC) String path,
+            @Doc(PathSteps.EDITED_PATH_DOC) String path,
 
             @Doc("The line. May contain secrets. It replaces the last matching line, or is added if no line matches.")
             Optional<SecretText> line,
@@ -44,11 +41,10 @@ public final class LineInFileStep extends AbstractStepType<LineInFileStep.Parame
             @Doc("Whether the first match counts instead of the last.") @Default("false")
             boolean firstmatch,
 
-            @Doc(FileEditPlanner.INSERT_AFTER_DOC) Optional<String> insertafter,
-            @Doc(FileEditPlanner.INSERT_BEFORE_DOC) Optional<String> insertbefore,
+            @Doc(PathSteps.INSERT_AFTER_DOC) Optional<String> insertafter,
+            @Doc(PathSteps.INSERT_BEFORE_DOC) Optional<String> insertbefore,
 
-            @Doc(FileEditPlanner.CREATE_DOC) @Default("false")
-            boolean create,
+            @Doc(PathSteps.CREATE_DOC) @Default("false") boolean create,
 
             @Doc(PathSteps.FILE_MODE_DOC) Optional<String> mode,
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
@@ -56,7 +52,7 @@ public final class LineInFileStep extends AbstractStepType<LineInFileStep.Parame
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
             @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup) {
         public Parameters {
-            FileEditPlanner.checkParameters(path, insertafter, insertbefore, validate);
+            PathSteps.checkEditParameters(path, insertafter, insertbefore, validate);
             var attributes = RequestedFileAttributes.parse(mode, owner, group);
             if (regexp.isPresent() && searchString.isPresent()) {
                 throw new IllegalArgumentException("specify at most one of `regexp` and `search_string`");
@@ -67,7 +63,7 @@ public final class LineInFileStep extends AbstractStepType<LineInFileStep.Parame
                                 + " empty, or use regexp: '^'");
             }
             if (state == State.PRESENT) {
-                FileWritePlanner.requirePrivateModeForSecrets(
+                PathSteps.requirePrivateModeForSecrets(
                         line.orElseThrow(
                                 () -> new IllegalArgumentException("`line` is required, except with `state: absent`")),
                         attributes);
@@ -85,26 +81,6 @@ public final class LineInFileStep extends AbstractStepType<LineInFileStep.Parame
                             firstmatch)
                     .validate();
         }
-
-        FileEditPlanner createPlanner() {
-            var ifMissing = state == State.ABSENT || (create && backrefs)
-                    ? IfMissing.SKIP
-                    : create ? IfMissing.CREATE : IfMissing.FAIL;
-            return new FileEditPlanner(
-                    path,
-                    new LineEdit(
-                            state == State.PRESENT,
-                            line.orElse(SecretText.of("")),
-                            regexp,
-                            searchString,
-                            insertafter,
-                            insertbefore,
-                            backrefs,
-                            firstmatch),
-                    ifMissing,
-                    RequestedFileAttributes.parse(mode, owner, group),
-                    validate);
-        }
     }
 
     public LineInFileStep() {
@@ -116,12 +92,23 @@ public final class LineInFileStep extends AbstractStepType<LineInFileStep.Parame
     }
 
     @Override
-    public List<FactRequest> listFactRequests(Parameters parameters) {
-        return parameters.createPlanner().listFactRequests();
-    }
-
-    @Override
-    public StepPlan plan(Parameters parameters, StepContext context) {
-        return parameters.createPlanner().plan(context);
+    protected List<PathAction> listChanges(Parameters parameters) {
+        boolean isPresent = parameters.state() == State.PRESENT;
+        var edit = new LineEdit(
+                isPresent,
+                parameters.line().orElse(SecretText.of("")),
+                parameters.regexp(),
+                parameters.searchString(),
+                parameters.insertafter(),
+                parameters.insertbefore(),
+                parameters.backrefs(),
+                parameters.firstmatch());
+        var ifMissing = !isPresent || (parameters.create() && parameters.backrefs())
+                ? IfMissing.SKIP
+                : parameters.create() ? IfMissing.CREATE : IfMissing.FAIL;
+        return List.of(PathAction.edit(parameters.path(), edit, ifMissing)
+                .withAttributes(
+                        RequestedFileAttributes.parse(parameters.mode(), parameters.owner(), parameters.group()))
+                .validatedBy(parameters.validate()));
     }
 }

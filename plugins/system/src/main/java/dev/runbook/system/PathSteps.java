@@ -1,23 +1,13 @@
 package dev.runbook.system;
 
-import dev.runbook.api.action.PathAction;
-import dev.runbook.api.action.PathPrediction;
-import dev.runbook.api.action.WriteOptions;
-import dev.runbook.api.model.FileMode;
-import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathResolution;
-import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.ShellArgumentSplitter;
-import dev.runbook.api.step.FactRequest;
-import dev.runbook.api.step.StepContext;
-import dev.runbook.api.step.StepPlan;
-import java.time.Duration;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** What the steps that change files have in common. */
 final class PathSteps {
@@ -39,46 +29,42 @@ final class PathSteps {
             "Accepted for compatibility with Ansible. A replaced file is always retained in the run's directory on the"
                     + " host until the run is cleaned up, and never next to the new file.";
 
-    private static final Duration VALIDATION_TIMEOUT = Duration.ofMinutes(2);
+    static final String EDITED_PATH_DOC = "Absolute path of the file on the host. A symbolic link is followed.";
+    static final String CREATE_DOC = "Whether to create a missing file, together with its parent directories.";
+    static final String INSERT_AFTER_DOC =
+            "Regular expression for the line after which new text goes, or `EOF`. The last match counts. Without a"
+                    + " match, the text goes to the end of the file.";
+    static final String INSERT_BEFORE_DOC =
+            "Like `insertafter`, for the line before which new text goes, or `BOF` for the beginning of the file.";
 
     private PathSteps() {}
 
-    /** Returns the requests that {@link #planWithAttributes} needs. */
-    static List<FactRequest> listFactRequests(RequestedFileAttributes attributes) {
-        return AccountIdQuery.listFor(attributes).stream()
-                .<FactRequest>map(FactRequest.QueryRequest::new)
-                .toList();
+    /** Throws an IllegalArgumentException if the parameters that lineinfile and blockinfile share are invalid. */
+    static void checkEditParameters(
+            String path, Optional<String> insertAfter, Optional<String> insertBefore, Optional<String> validate) {
+        validatePath("path", path);
+        if (namesDirectory(path)) {
+            throw new IllegalArgumentException("`path` must end with a file name, but is " + path);
+        }
+        if (insertAfter.isPresent() && insertBefore.isPresent()) {
+            throw new IllegalArgumentException("specify at most one of `insertafter` and `insertbefore`");
+        }
+        checkValidator(validate);
     }
 
-    static List<FactRequest> listFactRequests(RequestedFileAttributes attributes, List<FactRequest> others) {
-        return Stream.concat(others.stream(), listFactRequests(attributes).stream())
-                .toList();
+    static void requirePrivateModeForSecrets(SecretText content, RequestedFileAttributes attributes) {
+        if (content.findPlainText().isEmpty() && attributes.mayBeWorldReadable()) {
+            throw new IllegalArgumentException(
+                    "a file that contains a secret must not be readable by everyone; set mode: \"0600\"");
+        }
     }
 
-    /** Plans a step with the IDs and the umask of its host added to the attributes, or fails because of an unknown name. */
-    static StepPlan planWithAttributes(
-            StepContext context,
-            RequestedFileAttributes requested,
-            Function<RequestedFileAttributes, StepPlan> planner) {
-        var resolved = requested
-                .withMode(applyUmask(context, requested.mode()))
-                .withIds(
-                        AccountIdQuery.forOwner(requested)
-                                .flatMap(query -> query.findId(context))
-                                .or(requested::owner),
-                        AccountIdQuery.forGroup(requested)
-                                .flatMap(query -> query.findId(context))
-                                .or(requested::group));
-        return AccountIdQuery.listFor(requested).stream()
-                .flatMap(query -> query.findFailure(context).stream())
-                .findFirst()
-                .orElseGet(() -> planner.apply(resolved));
-    }
-
-    static Optional<String> applyUmask(StepContext context, Optional<String> mode) {
-        return mode.map(text -> FileMode.applyUmask(
-                text,
-                Integer.parseInt(context.identity().umask().orElse(HostQueryResult.NodeIdentity.USUAL_UMASK), 8)));
+    static StepConditions buildStepConditions(RawStepParameter parameters) {
+        var isUnspecified = parameters.field("owner") instanceof RawStepParameter.AbsentValue;
+        var claim = new StepConditions.LintableParameter.PathWithUnspecifiedOwner(
+                List.of("dest"), parameters.field("dest").text().orElse(""));
+        return StepConditions.of(StepConditions.StepCategory.CHANGES)
+                .withLintableParameters(isUnspecified ? List.of(claim) : List.of());
     }
 
     /** Throws an IllegalArgumentException if the parameter {@code validate} is invalid. */
@@ -99,58 +85,13 @@ final class PathSteps {
         }
     }
 
-    static WriteOptions createWriteOptions(StepContext context, boolean force, Optional<String> validate) {
-        return new WriteOptions(
-                !force,
-                validate.filter(command -> !command.isEmpty())
-                        .map(command -> new WriteOptions.Validator(
-                                ShellArgumentSplitter.splitCommandLine(command),
-                                context.timeoutOrDefault(VALIDATION_TIMEOUT))));
-    }
-
     /** Throws an IllegalArgumentException if the value of a parameter is not an absolute path below the root. */
     static void validatePath(String field, String path) {
         var _ = PathResolution.normalizeAbsolutePath(field, path);
     }
 
-    /**
-     * Returns a path without repeated slashes, a trailing slash and {@code .}. The name {@code ..} stays, because its
-     * meaning depends on the symbolic links before it.
-     */
-    static String tidy(String path) {
-        return PathResolution.splitNames(path).stream()
-                .filter(name -> !name.equals("."))
-                .collect(Collectors.joining("/", "/", ""));
-    }
-
     /** Returns whether the way a path ends allows only a directory. */
     static boolean namesDirectory(String path) {
         return path.endsWith("/") || path.endsWith("/.") || path.endsWith("/..");
-    }
-
-    /** Returns whether no earlier step changes any file of a host, so that the results of queries still hold. */
-    static boolean hasInitialFiles(PredictedHostState host) {
-        return host.hasReliableFiles() && host.files().changeCount() == 0;
-    }
-
-    /** Returns the number for the next {@link PathAction} on a host. */
-    static int nextNumber(PredictedHostState host) {
-        return host.files().changeCount() + 1;
-    }
-
-    /**
-     * Returns the plan of a step that is certain to change nothing or to fail. Returns empty if the step needs its
-     * action, which includes every step after a command, because only the host then knows the state of the path.
-     */
-    static Optional<StepPlan> planWithoutAction(StepContext context, PathPrediction prediction) {
-        if (!context.predictedHostState().hasReliableFiles()) {
-            return Optional.empty();
-        }
-        return switch (prediction) {
-            case PathPrediction.Change _ -> Optional.empty();
-            case PathPrediction.NoChange(var _, var note) -> Optional.of(StepPlan.PlannedActions.noOp(note));
-            case PathPrediction.Refusal(var code, var summary, var hint) ->
-                Optional.of(context.createPlanningFailure(code, summary, hint));
-        };
     }
 }

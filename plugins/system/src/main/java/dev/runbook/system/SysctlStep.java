@@ -1,6 +1,7 @@
 package dev.runbook.system;
 
 import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import java.util.Locale;
@@ -112,7 +113,7 @@ public final class SysctlStep extends SystemChangeStep<SysctlStep.Parameters> {
 
     @Override
     SystemChange toChange(Parameters parameters, String host, Facts facts) {
-        var file = PathSteps.tidy(parameters.sysctlFile());
+        var file = PathResolution.tidy(parameters.sysctlFile());
         var description = parameters
                 .value()
                 .map(value -> "set " + parameters.name() + "=" + value)
@@ -130,6 +131,6 @@ public final class SysctlStep extends SystemChangeStep<SysctlStep.Parameters> {
     boolean isAffectedBy(Parameters parameters, String path) {
         return path.contains("/sysctl.")
                 || path.contains("/modules")
-                || path.equals(PathSteps.tidy(parameters.sysctlFile()));
+                || path.equals(PathResolution.tidy(parameters.sysctlFile()));
     }
 }

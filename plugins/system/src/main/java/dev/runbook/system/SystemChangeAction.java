@@ -12,15 +12,11 @@ import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Makes or undoes a {@link SystemChange}. */
 sealed interface SystemChangeAction extends PluginAction {
     SystemChange change();
-
-    /** Returns the number of the step, which names the record that the two actions share. */
-    int step();
 
     /** Returns the time limit of each program that the action runs. */
     Duration timeout();
@@ -55,8 +51,7 @@ sealed interface SystemChangeAction extends PluginAction {
      * @param password the password hash of a user
      */
     @StoredName("system.apply-change")
-    record Apply(SystemChange change, int step, Duration timeout, Optional<SecretText> password)
-            implements SystemChangeAction {
+    record Apply(SystemChange change, Duration timeout, Optional<SecretText> password) implements SystemChangeAction {
         @Override
         public String describe() {
             return change.description();
@@ -71,12 +66,12 @@ sealed interface SystemChangeAction extends PluginAction {
         public RollbackStrategy rollbackStrategy() {
             return change.options().containsKey("irreversible")
                     ? new RollbackStrategy.UnsupportedRollback("the step is marked as irreversible")
-                    : RollbackStrategy.ofActions(new Undo(change, step, timeout));
+                    : RollbackStrategy.ofActions(new Undo(change, timeout));
         }
 
         @Override
         public Execution execution(ActionId id) {
-            var call = change.call("system_apply", Optional.of(nameRecord(step)), timeout);
+            var call = change.call("system_apply", Optional.of("system-" + id.record()), timeout);
             return password.map(hash -> call.withSecret(SecretText.join(List.of("password=", hash))))
                     .orElse(call);
         }
@@ -84,17 +79,16 @@ sealed interface SystemChangeAction extends PluginAction {
         @Override
         public ActionResult simulate(SimulatedHost host) {
             change.findSimulatedDifferences(host).forEach((key, value) -> {
-                host.runRecords()
-                        .putIfAbsent(nameRecord(step) + "/" + key, host.state().getOrDefault(key, ""));
+                host.record().putIfAbsent(key, host.state().getOrDefault(key, ""));
                 setState(host, key, value);
             });
-            return toResult(listRecords(host, step));
+            return toResult(!host.record().isEmpty());
         }
     }
 
     /** Returns to the recorded state. Without a record, the host was never changed. */
     @StoredName("system.undo-change")
-    record Undo(SystemChange change, int step, Duration timeout) implements SystemChangeAction {
+    record Undo(SystemChange change, Duration timeout) implements SystemChangeAction {
         @Override
         public String describe() {
             return "restore the previous state of " + SystemChange.toWord(change.kind()) + " "
@@ -102,45 +96,26 @@ sealed interface SystemChangeAction extends PluginAction {
         }
 
         @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("this action runs only in a rollback");
-        }
-
-        @Override
         public Execution execution(ActionId id) {
-            return change.call("system_undo", Optional.of(nameRecord(step)), timeout);
+            return change.call("system_undo", Optional.of("system-" + id.record()), timeout);
         }
 
         @Override
         public ActionResult simulate(SimulatedHost host) {
-            var records = listRecords(host, step);
-            for (var record : records) {
-                setState(
-                        host,
-                        record.substring(record.indexOf('/') + 1),
-                        Objects.requireNonNull(host.runRecords().remove(record)));
-            }
-            return toResult(records);
+            var result = toResult(!host.record().isEmpty());
+            host.record().forEach((key, value) -> setState(host, key, value));
+            host.record().clear();
+            return result;
         }
-    }
-
-    private static String nameRecord(int step) {
-        return "system-" + step;
-    }
-
-    private static List<String> listRecords(SimulatedHost host, int step) {
-        return host.runRecords().keySet().stream()
-                .filter(key -> key.startsWith(nameRecord(step) + "/"))
-                .toList();
     }
 
     private static void setState(SimulatedHost host, String key, String value) {
         host.state().compute(key, (_, _) -> value.isEmpty() ? null : value);
     }
 
-    private static ActionResult toResult(List<String> records) {
-        return records.isEmpty()
-                ? new ActionResult.UnchangedResult(Duration.ZERO)
-                : new ActionResult.SuccessResult(Duration.ZERO);
+    private static ActionResult toResult(boolean hasChanged) {
+        return hasChanged
+                ? new ActionResult.SuccessResult(Duration.ZERO)
+                : new ActionResult.UnchangedResult(Duration.ZERO);
     }
 }

@@ -55,7 +55,7 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
         var result = context.findResult(new SystemChange.DifferenceQuery(change))
                 .orElseGet(HostQueryResult.NotFoundResult::new);
         var state = context.predictedHostState();
-        boolean isHostUnchanged = state.hasReliableFiles() && state.files().changeCount() == 0;
+        boolean isHostUnchanged = state.hasInitialFiles();
         var plan = StepPlan.PlannedActions.builder();
         if (result instanceof HostQueryResult.QueryFailure(var reason)) {
             // For another user, the planner reports the missing privileges, which are the likely cause.
@@ -83,8 +83,7 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
             }
         }
         var timeout = context.timeoutOrDefault(Duration.ofMinutes(10));
-        return plan.actions(List.of(
-                        new SystemChangeAction.Apply(change, context.stepIndex(), timeout, findPassword(parameters))))
+        return plan.actions(List.of(new SystemChangeAction.Apply(change, timeout, findPassword(parameters))))
                 .build();
     }
 
@@ -93,7 +92,7 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
         var predicted = context.predictedHostState();
         return predicted.hasUntrackedChanges()
                 // An action on a whole directory does not predict each path.
-                || (predicted.files().changeCount() > 0 && isAffectedBy(parameters, "/"))
+                || (!predicted.files().changedPaths().isEmpty() && isAffectedBy(parameters, "/"))
                 || predicted.paths().entrySet().stream()
                         .anyMatch(path -> !path.getValue().equals(initial.get(path.getKey()))
                                 && isAffectedBy(parameters, path.getKey()));

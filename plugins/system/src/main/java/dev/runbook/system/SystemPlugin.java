@@ -18,7 +18,13 @@ public final class SystemPlugin implements Plugin {
 
     @Override
     public List<Class<?>> storedTypes() {
-        return List.of(SystemChangeAction.class, UnitEnablementAction.class, CommandFileAction.class, HttpProbe.class);
+        return List.of(
+                SystemChangeAction.class,
+                UnitEnablementAction.class,
+                CommandFileAction.class,
+                HttpProbe.class,
+                LineEdit.class,
+                BlockEdit.class);
     }
 
     @Override

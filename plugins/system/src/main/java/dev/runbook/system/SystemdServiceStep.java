@@ -8,6 +8,7 @@ import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.UnitImpact;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.facts.InspectedUnit;
+import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
@@ -115,9 +116,8 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
                 .enabled()
                 .filter(enabled ->
                         known.filter(found -> hasEnablement(found, enabled)).isEmpty() || !isBeforeFirstChange(context))
-                .ifPresent(enabled -> actions.add(
-                        enabled ? 0 : actions.size(),
-                        new UnitEnablementAction.SetEnabled(unit, enabled, context.stepIndex())));
+                .ifPresent(enabled ->
+                        actions.add(enabled ? 0 : actions.size(), new UnitEnablementAction.SetEnabled(unit, enabled)));
         if (parameters.daemonReload()) {
             actions.addFirst(new SystemdUnitAction.ReloadUnits(ActionExecutionPhase.FORWARD));
         }
@@ -191,8 +191,7 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
 
     /** Considers all hosts, because a service can exit when a server on another host restarts. */
     private static boolean isBeforeFirstChange(StepContext context) {
-        return context.states().values().stream()
-                .allMatch(state -> state.hasReliableFiles() && state.files().changeCount() == 0);
+        return context.states().values().stream().allMatch(PredictedHostState::hasInitialFiles);
     }
 
     private static boolean mayHaveChangedFiles(StepContext context) {

@@ -1,21 +1,19 @@
 package dev.runbook.system;
 
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.model.RenderedTemplate;
 import dev.runbook.api.model.RequestedFileAttributes;
-import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
-import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.FileStepType;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.RelativeToRunbook;
 import dev.runbook.api.step.StepConditions;
-import dev.runbook.api.step.StepContext;
-import dev.runbook.api.step.StepPlan;
 import java.util.List;
 import java.util.Optional;
 
 /** Writes a file on a host from a template. The runbook loader reads the template and checks its expressions. */
-public final class TemplateStep extends AbstractStepType<TemplateStep.Parameters> {
+public final class TemplateStep extends FileStepType<TemplateStep.Parameters> {
     public record Parameters(
             @Doc("Template file on the controller. A relative path starts in the directory of the runbook. A file"
                     + " that ends in .j2 is a Jinja template, and its path can contain expressions. Any other file"
@@ -39,11 +37,7 @@ public final class TemplateStep extends AbstractStepType<TemplateStep.Parameters
             PathSteps.validatePath("dest", dest);
             var attributes = RequestedFileAttributes.parse(mode, owner, group);
             PathSteps.checkValidator(validate);
-            FileWritePlanner.requirePrivateModeForSecrets(src.text(), attributes);
-        }
-
-        RequestedFileAttributes attributes() {
-            return RequestedFileAttributes.parse(mode, owner, group);
+            PathSteps.requirePrivateModeForSecrets(src.text(), attributes);
         }
     }
 
@@ -57,32 +51,17 @@ public final class TemplateStep extends AbstractStepType<TemplateStep.Parameters
 
     @Override
     public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
-        return FileWritePlanner.buildStepConditions(parameters);
+        return PathSteps.buildStepConditions(parameters);
     }
 
     @Override
-    public List<FactRequest> listFactRequests(Parameters parameters) {
-        return PathSteps.listFactRequests(
-                parameters.attributes(),
-                FileWritePlanner.listFactRequests(
-                        parameters.dest(),
-                        Optional.of(parameters.src().fileName()),
-                        Optional.of(parameters.src().text())));
-    }
-
-    @Override
-    public StepPlan plan(Parameters parameters, StepContext context) {
-        return PathSteps.planWithAttributes(
-                context,
-                parameters.attributes(),
-                attributes -> new FileWritePlanner(
-                                context,
-                                parameters.dest(),
-                                attributes,
-                                PathSteps.createWriteOptions(context, parameters.force(), parameters.validate()),
-                                Optional.empty())
-                        .planTextWrite(
-                                Optional.of(parameters.src().fileName()),
-                                parameters.src().text()));
+    protected List<PathAction> listChanges(Parameters parameters) {
+        var name = parameters.src().fileName();
+        var attributes = RequestedFileAttributes.parse(parameters.mode(), parameters.owner(), parameters.group());
+        return new Destination(
+                        parameters.dest(), attributes, parameters.force(), parameters.validate(), Optional.empty())
+                .listChanges(
+                        name,
+                        new PathAction.Text(Optional.of(name), parameters.src().text()));
     }
 }

@@ -19,6 +19,7 @@ import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.FilePlanner;
 import dev.runbook.api.step.LocalFileChecks;
 import dev.runbook.api.step.OneOrMany;
 import dev.runbook.api.step.RelativeToRunbook;
@@ -83,7 +84,7 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
             if (!dest.equals("/")) {
                 PathSteps.validatePath("dest", dest);
             }
-            dest = PathSteps.tidy(dest);
+            dest = PathResolution.tidy(dest);
             creates.ifPresent(path -> PathSteps.validatePath("creates", path));
             // Playbooks also write the number of components as a separate word or item.
             extraOpts = Stream.of(String.join(" ", extraOpts)
@@ -119,9 +120,8 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
 
         @Override
         public HostQueryResult simulate(SimulatedHost host) {
-            return new HostQueryResult.TextResult(
-                    host.readFile(PathAction.ExtractArchive.toSimulatedPath(directory, receipt))
-                            .orElse(""));
+            return new HostQueryResult.TextResult(host.readFile(PathAction.Archive.toSimulatedPath(directory, receipt))
+                    .orElse(""));
         }
     }
 
@@ -144,31 +144,37 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters) {
-        var requests = new ArrayList<FactRequest>();
+        var source = parameters.remoteSrc()
+                ? PathResolution.tidy(parameters.src().text())
+                : TransferAction.RUN_DIRECTORY_PREFIX;
+        var requests =
+                new ArrayList<>(FilePlanner.listFactRequests(List.of(toChange(parameters, source, DEFAULT_TIMEOUT))));
         requests.add(new FactRequest.QueryRequest(ReceiptQuery.of(parameters)));
-        if (!parameters.dest().equals("/")) {
-            requests.add(new FactRequest.PathRequest(parameters.dest(), false));
-        }
-        if (parameters.remoteSrc()) {
-            requests.add(
-                    new FactRequest.PathRequest(PathSteps.tidy(parameters.src().text()), true));
-        }
-        parameters.creates().ifPresent(path -> requests.add(new FactRequest.PathRequest(PathSteps.tidy(path), false)));
-        return PathSteps.listFactRequests(parameters.attributes(), requests);
+        return requests;
+    }
+
+    private static PathAction toChange(Parameters parameters, String source, Duration timeout) {
+        var archive = new PathAction.Archive(
+                source,
+                parameters.options(),
+                parameters.creates(),
+                ReceiptQuery.of(parameters).receipt(),
+                timeout);
+        return new PathAction(parameters.dest(), archive).withAttributes(parameters.attributes());
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var host = context.predictedHostState();
         if (parameters.remoteSrc()) {
-            var source = PathSteps.tidy(parameters.src().text());
+            var source = PathResolution.tidy(parameters.src().text());
             var sha256 = PathResolution.resolve(host, source, true) instanceof PathResolution.Resolved file
                     ? file.state().findContentHash()
                     : Optional.<String>empty();
             return planExtraction(parameters, context, List.of(), source, sha256);
         }
         var local = parameters.src().local();
-        var staged = PathAction.toStagingPath(context.run().id(), PathSteps.nextNumber(host));
+        var staged = FilePlanner.toStagingPath(context, parameters.dest());
         return context.files()
                 .read(local)
                 .map(file -> new TransferAction.SendFile(
@@ -183,28 +189,19 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
         var query = ReceiptQuery.of(parameters);
         boolean isInPlace = context.findResult(query).orElse(null) instanceof HostQueryResult.TextResult(var extracted)
                 && sha256.equals(Optional.of(extracted));
-        if (isInPlace && PathSteps.hasInitialFiles(context.predictedHostState())) {
+        if (isInPlace && context.predictedHostState().hasInitialFiles()) {
             return StepPlan.PlannedActions.noOp(parameters.dest() + " already has the contents of the archive");
         }
-        return PathSteps.planWithAttributes(context, parameters.attributes(), attributes -> {
-            var plan = new PathPlanBuilder(context);
-            var extract = new PathAction.ExtractArchive(
-                    plan.nextNumber(),
-                    parameters.dest(),
-                    attributes,
-                    source,
-                    parameters.options(),
-                    parameters.creates(),
-                    query.receipt(),
-                    context.timeoutOrDefault(DEFAULT_TIMEOUT));
-            plan.add(upload, extract, _ -> {
-                if (isInPlace) {
-                    plan.addNote(
-                            "the extracted paths are up to date now, and are written only if an earlier step changes"
-                                    + " them");
-                }
-            });
-            return plan.build();
-        });
+        var actions = new ArrayList<>(upload);
+        actions.add(toChange(parameters, source, context.timeoutOrDefault(DEFAULT_TIMEOUT)));
+        var plan = FilePlanner.plan(actions, context);
+        if (!isInPlace
+                || !(plan instanceof StepPlan.PlannedActions planned)
+                || planned.actions().isEmpty()) {
+            return plan;
+        }
+        var notes = new ArrayList<>(planned.notes());
+        notes.addFirst("the extracted paths are up to date now, and are written only if an earlier step changes them");
+        return StepPlan.PlannedActions.of(planned.actions(), notes);
     }
 }

@@ -29,9 +29,9 @@ sealed interface UnitEnablementAction extends PluginAction {
         return List.of(new Effect.ReloadsUnitFiles());
     }
 
-    /** Enables or disables a unit, and records the changed links under the number of the step. */
+    /** Enables or disables a unit, and records the changed links. */
     @StoredName("unit.set-enabled")
-    record SetEnabled(String unit, boolean enabled, int step) implements UnitEnablementAction {
+    record SetEnabled(String unit, boolean enabled) implements UnitEnablementAction {
         @Override
         public String describe() {
             return (enabled ? "enable " : "disable ") + unit;
@@ -39,7 +39,7 @@ sealed interface UnitEnablementAction extends PluginAction {
 
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return RollbackStrategy.ofActions(new RestoreLinks(unit, step));
+            return RollbackStrategy.ofActions(new RestoreLinks(unit));
         }
 
         @Override
@@ -47,7 +47,7 @@ sealed interface UnitEnablementAction extends PluginAction {
             return SystemChange.SCRIPT.call(
                     "system_apply",
                     "enablement",
-                    "system-links-" + step,
+                    "system-links-" + id.record(),
                     "name=" + unit,
                     enabled ? "verb=enable" : "verb=disable",
                     "timeout=90");
@@ -59,32 +59,27 @@ sealed interface UnitEnablementAction extends PluginAction {
             if (String.valueOf(enabled).equals(previous)) {
                 return new ActionResult.UnchangedResult(Duration.ZERO);
             }
-            host.runRecords().putIfAbsent("system-links-" + step, Objects.requireNonNullElse(previous, ""));
+            host.record().putIfAbsent(unit, Objects.requireNonNullElse(previous, ""));
             return new ActionResult.SuccessResult(Duration.ZERO);
         }
     }
 
     /** Restores the links that {@link SetEnabled} changed. */
     @StoredName("unit.restore-links")
-    record RestoreLinks(String unit, int step) implements UnitEnablementAction {
+    record RestoreLinks(String unit) implements UnitEnablementAction {
         @Override
         public String describe() {
             return "restore whether " + unit + " starts at boot";
         }
 
         @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the action is part of a rollback");
-        }
-
-        @Override
         public Execution execution(ActionId id) {
-            return SystemChange.SCRIPT.call("system_undo", "enablement", "system-links-" + step, "timeout=90");
+            return SystemChange.SCRIPT.call("system_undo", "enablement", "system-links-" + id.record(), "timeout=90");
         }
 
         @Override
         public ActionResult simulate(SimulatedHost host) {
-            var previous = host.runRecords().remove("system-links-" + step);
+            var previous = host.record().remove(unit);
             if (previous != null) {
                 host.state().compute("system enabled " + unit, (_, _) -> previous.isEmpty() ? null : previous);
             }

@@ -70,6 +70,14 @@ system_record_command_file() { # record
     done
 }
 
+# Only the records of the current step lack the version.
+system_record_command_files() {
+    set +f
+    for system_item in "$rb_run"/system-command-file-*[0-9]; do
+        [ ! -d "$system_item" ] || [ -s "$system_item/target/left" ] || system_record_command_file "${system_item##*/}"
+    done
+}
+
 system_restore_command_file() { # record
     system_record=$rb_run/$1
     [ -d "$system_record" ] || rb_exit_already_done

@@ -3,8 +3,8 @@ package dev.runbook.cli.differential;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.action.BlockEdit;
-import dev.runbook.api.action.LineEdit;
+import dev.runbook.system.BlockEdit;
+import dev.runbook.system.LineEdit;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.model.FileMode;
@@ -69,9 +69,12 @@ class FileModulesDifferentialTest {
                             find("insertbefore"),
                             has("backrefs"),
                             has("firstmatch"));
-            edit.validate();
-            return new String(
-                    edit.apply(content.getBytes(ISO_8859_1), edit.text().toString()), ISO_8859_1);
+            if (edit instanceof LineEdit line) {
+line.validate();
+} else {
+((BlockEdit) edit).validate();
+}
+return edit.apply(content, edit.text().toString());
         }
 
         /** A documented difference: Ansible may join the new line to a last line that has no line break. */

@@ -175,7 +175,7 @@ class FileStepCasesTest {
         apply(file(root + "/conf/old", "absent"));
 
         assertThat(shell(root, "find .")).isEqualTo(".\n./conf\n");
-        assertThat(shell(DISK, "cat ../runbook/runs/*/path-1.files/original/site.conf"))
+        assertThat(shell(DISK, "cat ../runbook/runs/*/path-1.1.files/original/site.conf"))
                 .isEqualTo("data\n");
     }
 
@@ -186,7 +186,7 @@ class FileStepCasesTest {
                 file(MEMORY + "/log", "touch"),
                 command("echo first >%s/d/data; echo second >>%1$s/log".formatted(MEMORY)));
 
-        assertThat(shell(DISK, "cd ../runbook/runs/*; cat path-1.*.files/original/data path-2.*.files/original"))
+        assertThat(shell(DISK, "cd ../runbook/runs/*; cat path-1.1.*.files/original/data path-2.1.*.files/original"))
                 .isEqualTo("first\nsecond\n");
     }
 

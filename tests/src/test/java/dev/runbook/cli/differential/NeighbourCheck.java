@@ -189,8 +189,7 @@ final class NeighbourCheck implements RunListener {
             // Most moves come just before the rollback, where they meet the results of all steps.
             letNeighboursMove(isUndo && !hasUndoBegun && activity > 0 ? 60 + activity / 2 : activity);
             hasUndoBegun |= isUndo;
-            var single =
-                    new ActionBatch(batch.run(), batch.epoch(), batch.numbers().get(index), List.of(action));
+            var single = batch.slice(index, index + 1);
             var result = node.execute(single, (_, _) -> {}).results().getFirst();
             log(isUndo ? "undo" : "action", action.describe());
             observe(isUndo, result);

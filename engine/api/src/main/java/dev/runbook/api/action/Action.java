@@ -2,12 +2,8 @@ package dev.runbook.api.action;
 
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.StoredNames;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -31,30 +27,19 @@ public sealed interface Action
     /** Returns a one-line description of the action for plans, progress output and messages. */
     String describe();
 
-    /** Returns the lines that a full plan shows below the description. */
-    default List<String> describeDetails() {
-        return List.of();
-    }
-
-    /** Returns how a rollback undoes the action. The strategy is known before the action is executed. */
-    RollbackStrategy rollbackStrategy();
-
     /**
-     * Returns whether the action needs free disk space. Undo actions must work on a full disk, so they consist only of
-     * renames and deletions, which need no free space.
+     * Returns how a rollback undoes the action. The strategy is known before the action is executed. By default, an
+     * action that changes the host stops a rollback. An undo action is never undone, so it can keep the default.
      */
-    default boolean requiresFreeDiskSpace() {
-        return false;
+    default RollbackStrategy rollbackStrategy() {
+        return changesHostState()
+                ? new RollbackStrategy.UnsupportedRollback("the action declares no undo")
+                : RollbackStrategy.NONE;
     }
 
     /** Returns whether only root can perform the action, whatever the permissions of the files on the host are. */
     default boolean requiresRoot() {
         return false;
-    }
-
-    /** Returns whether the action spends its time waiting for another process or the network. */
-    default boolean waitsForExternalSystem() {
-        return true;
     }
 
     /** Returns the stored name of the action type, as written in journals and JSON output. */
@@ -106,6 +91,11 @@ public sealed interface Action
         return streamEffects(Effect.PathEffect.class).flatMap(effect -> effect.paths().stream());
     }
 
+    /** Returns whether the action changes the paths in its effects, and nothing else. */
+    default boolean changesOnlyPaths() {
+        return hasEffect(Effect.PathEffect.class) && !hasEffect(Effect.ServiceEffect.class) && !mayChangeUnknownPaths();
+    }
+
     /** Returns when the action is executed. A {@code BACKWARD} action runs only during a rollback. */
     default ActionExecutionPhase direction() {
         return ActionExecutionPhase.FORWARD;
@@ -114,25 +104,6 @@ public sealed interface Action
     /** Returns whether the action makes a change that a rollback must undo. Waits and reloads do not. */
     default boolean hasEffectToUndo() {
         return changesHostState() && direction().appliesToNormalRun();
-    }
-
-    /**
-     * Returns whether the action notifies the handlers of its step, unless the host reports that nothing had to change.
-     * An action that only prepares a change, such as an upload, must return false.
-     */
-    default boolean notifiesHandlers() {
-        return hasEffectToUndo()
-                && !isTransfer()
-                && (!effects().isEmpty() || this instanceof RunCommandAction || this instanceof PluginAction);
-    }
-
-    /**
-     * Returns a probe that succeeds if this action never ran or was already undone, or empty if no probe is needed. If
-     * an undo action finds the host in an unexpected state, the rollback runs this probe to learn whether anything is
-     * left to undo.
-     */
-    default Optional<Probe> createProbeForNothingToUndo() {
-        return Optional.empty();
     }
 
     /** Returns the command line that a plan displays for this action, or an empty list if there is none. */
@@ -172,15 +143,5 @@ public sealed interface Action
     /** Returns whether the action only copies a file to or from a host. */
     default boolean isTransfer() {
         return false;
-    }
-
-    /**
-     * Returns a copy of this action with its local paths adjusted for a different runbook controller.
-     *
-     * @param paths maps a path on the original controller to a path on the new controller
-     * @param files local files by SHA-256, each of which replaces a source file with the same checksum
-     */
-    default Action remapLocalPaths(UnaryOperator<Path> paths, Map<String, Path> files) {
-        return this;
     }
 }

@@ -3,6 +3,7 @@ package dev.runbook.api.action;
 import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.model.StoredName;
+import java.util.List;
 import java.util.Optional;
 
 /** A read-only action that runs on the runbook controller and uses the results of earlier commands. */
@@ -18,13 +19,8 @@ public sealed interface ControllerEvaluatedAction extends Action {
     }
 
     @Override
-    default boolean waitsForExternalSystem() {
-        return false;
-    }
-
-    @Override
-    default RollbackStrategy rollbackStrategy() {
-        return new RollbackStrategy.NoOpRollback("the action changes nothing");
+    default List<Effect> effects() {
+        return List.of(new Effect.ReadsCommandResults());
     }
 
     /**

@@ -13,6 +13,11 @@ import java.util.List;
 @StoredName("restart.deferred")
 public record DeferredRestartAction(int restartStep, Action undo) implements Action {
     @Override
+    public List<Effect> effects() {
+        return List.of(new Effect.RepeatsRestart(restartStep));
+    }
+
+    @Override
     public String describe() {
         return undo.describe();
     }

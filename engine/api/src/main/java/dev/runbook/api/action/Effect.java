@@ -1,5 +1,6 @@
 package dev.runbook.api.action;
 
+import dev.runbook.api.model.RequestedFileAttributes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -85,4 +86,34 @@ public sealed interface Effect {
 
     /** Uses the controller's credentials for another system. A plan that was read from a host is not trusted with them. */
     record UsesControllerCredentials() implements Effect {}
+
+    /** Gives the path of a {@link PathEffect} of the same action a mode, an owner or a group. */
+    record SetsAttributes(RequestedFileAttributes attributes) implements Effect {}
+
+    /**
+     * Receives a file by way of the controller. The host may have a part of the file before its journal has a record.
+     *
+     * @param sourceHost the host whose current file is read, or empty for a file of the controller
+     */
+    record ReceivesFile(String path, Optional<String> sourceHost) implements Effect {}
+
+    /**
+     * Runs a program whose changes the engine cannot see, and that therefore counts as a change whenever it runs.
+     *
+     * @param isRepeatable whether a resumed run may run the program again without asking, if its outcome is unknown
+     * @param storesResult whether later steps can read the output of the program
+     */
+    record RunsCommand(boolean isRepeatable, boolean storesResult) implements Effect {}
+
+    /** Reads the results of earlier commands, so all hosts must have finished the earlier steps. */
+    record ReadsCommandResults() implements Effect {}
+
+    /** Waits for a condition, which a run tests again after a pause. */
+    record WaitsFor(Probe probe) implements Effect {}
+
+    /** Records a state for the undo of another step. The action runs even in a handler that was not notified. */
+    record RecordsState() implements Effect {}
+
+    /** In a rollback, repeats a part of the restart in the step with the given index. Only the planner adds this effect. */
+    record RepeatsRestart(int step) implements Effect {}
 }

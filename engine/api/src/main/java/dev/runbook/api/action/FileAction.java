@@ -9,32 +9,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** An action that creates, moves or writes files on a host, normally within milliseconds. */
+/**
+ * An action on files and directories. {@link PathAction} is the only one that writes a file of the host. The others move
+ * paths, prepare the run's working directories, and undo.
+ */
 public sealed interface FileAction extends Action
         permits PathAction,
                 FileAction.CreateDirectory,
                 FileAction.RemoveEmptyDirectory,
                 FileAction.RemoveUploadedFile,
                 FileAction.MovePath,
-                FileAction.CreateFile,
                 FileAction.RestorePath,
                 FileAction.ArchiveRetainedPaths,
-                FileAction.ReplaceFile,
-                FileAction.UndoReplaceFile,
-                FileAction.InstallFile,
-                FileAction.ReplaceExpiredCertificate,
-                FileAction.UndoInstallFile,
-                FileAction.CopyFileAndReplaceText,
                 FileAction.SetFileAttributes,
                 FileAction.ExtractDirectory,
                 FileAction.ExtractFiles {
     @Override
     default boolean mayChangeUnknownPaths() {
-        return false;
-    }
-
-    @Override
-    default boolean waitsForExternalSystem() {
         return false;
     }
 
@@ -49,11 +40,6 @@ public sealed interface FileAction extends Action
         @Override
         public String describe() {
             return "create directory " + path + " (" + attributes + ")";
-        }
-
-        @Override
-        public boolean requiresFreeDiskSpace() {
-            return true;
         }
 
         @Override
@@ -78,12 +64,6 @@ public sealed interface FileAction extends Action
         @Override
         public String describe() {
             return "remove directory " + path + " if it is empty";
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because the directory is removed only if it is empty");
         }
 
         @Override
@@ -113,9 +93,10 @@ public sealed interface FileAction extends Action
             return Duration.ofMinutes(5);
         }
 
+        /** Returns no undo, because the file is only a copy of a file on the controller. */
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the file is only a copy of a file on the controller");
+            return RollbackStrategy.NONE;
         }
 
         @Override
@@ -143,51 +124,8 @@ public sealed interface FileAction extends Action
         }
 
         @Override
-        public Optional<Probe> createProbeForNothingToUndo() {
-            return Optional.of(new Probe.PathExistsProbe(from));
-        }
-
-        @Override
         public PredictedHostState applyToPredictedState(PredictedHostState before) {
             return before.withPathMoved(from, to);
-        }
-    }
-
-    /**
-     * Creates a new file. A rollback renames the file instead of deleting it.
-     *
-     * @param aside the path to which a rollback moves the file
-     */
-    @StoredName("file.create")
-    record CreateFile(String path, String content, PathAttributes attributes, String aside) implements FileAction {
-        @Override
-        public List<Effect> effects() {
-            return List.of(new Effect.CreatesFile(path), new Effect.ChangesPath(aside));
-        }
-
-        @Override
-        public String describe() {
-            return "write " + path + " (" + attributes + ")";
-        }
-
-        @Override
-        public boolean requiresFreeDiskSpace() {
-            return true;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return RollbackStrategy.ofActions(new MovePath(path, aside));
-        }
-
-        @Override
-        public Optional<Probe> createProbeForNothingToUndo() {
-            return Optional.of(new Probe.PathAbsentProbe(path));
-        }
-
-        @Override
-        public PredictedHostState applyToPredictedState(PredictedHostState before) {
-            return before.withPath(path, new PathState.TextFile(content, attributes));
         }
     }
 
@@ -198,7 +136,7 @@ public sealed interface FileAction extends Action
      * @param path the path that the action names, for display
      */
     @StoredName("path.restore")
-    record RestorePath(int number, String path) implements FileAction {
+    record RestorePath(String path) implements FileAction {
         @Override
         public List<Effect> effects() {
             return List.of(new Effect.ChangesPath(path));
@@ -213,24 +151,19 @@ public sealed interface FileAction extends Action
         public Duration deadline() {
             return PathAction.SLOW_DEADLINE;
         }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because this action runs only during a rollback");
-        }
     }
 
     /**
      * Moves the paths that {@link PathAction}s have retained on other file systems into the run's directory. Deletes
      * their uploads, and the retained copies of files with secrets that the run itself wrote.
      *
-     * @param numbers the numbers of the actions, in ascending order. The actions must be beyond the reach of a rollback.
+     * @param records the {@link ActionId#record}s of the actions, in the order of the plan. The actions must be beyond the
+     *     reach of a rollback.
      */
     @StoredName("path.archive-retained")
-    record ArchiveRetainedPaths(List<Integer> numbers) implements FileAction {
+    record ArchiveRetainedPaths(List<String> records) implements FileAction {
         public ArchiveRetainedPaths {
-            numbers = List.copyOf(numbers);
+            records = List.copyOf(records);
         }
 
         @Override
@@ -241,187 +174,6 @@ public sealed interface FileAction extends Action
         @Override
         public Duration deadline() {
             return PathAction.SLOW_DEADLINE;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the action changes only the run's own files");
-        }
-    }
-
-    /**
-     * Replaces a file with an atomic rename. The original inode is first retained at {@code kept}, which must be in an
-     * existing directory on the same file system.
-     *
-     * @param expectedSha256 the SHA-256 of the file when the plan was built. The action fails if the content has
-     *     changed.
-     */
-    @StoredName("file.replace")
-    record ReplaceFile(String path, String content, PathAttributes attributes, String expectedSha256, String kept)
-            implements FileAction {
-        @Override
-        public List<Effect> effects() {
-            return List.of(new Effect.ChangesPath(path), new Effect.CreatesFile(kept));
-        }
-
-        @Override
-        public String describe() {
-            return "edit " + path;
-        }
-
-        @Override
-        public boolean requiresFreeDiskSpace() {
-            return true;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return RollbackStrategy.ofActions(new UndoReplaceFile(kept, path));
-        }
-
-        @Override
-        public PredictedHostState applyToPredictedState(PredictedHostState before) {
-            return before.withPath(
-                            kept, before.findPathState(path).orElse(new PathState.FileWithUnknownContent(attributes)))
-                    .withPath(path, new PathState.TextFile(content, attributes));
-        }
-    }
-
-    /**
-     * Undoes {@link ReplaceFile} by moving the preserved original file back to its path, overwriting any file there.
-     */
-    @StoredName("file.undo-replace")
-    record UndoReplaceFile(String kept, String path) implements FileAction {
-        @Override
-        public List<Effect> effects() {
-            return List.of(new Effect.MovesPath(kept, path));
-        }
-
-        @Override
-        public String describe() {
-            return "undo the edit of " + path;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because this action runs only during a rollback");
-        }
-
-        @Override
-        public PredictedHostState applyToPredictedState(PredictedHostState before) {
-            return before.withPathMoved(kept, path);
-        }
-    }
-
-    /**
-     * Moves a staged file or symbolic link to its destination with an atomic rename, and retains the inode that it
-     * replaces. All three paths must be on the same file system.
-     */
-    @StoredName("file.install")
-    record InstallFile(String staged, String path, String kept) implements FileAction {
-        @Override
-        public List<Effect> effects() {
-            return List.of(
-                    new Effect.ChangesPath(staged), new Effect.OverwritesPath(path), new Effect.CreatesFile(kept));
-        }
-
-        @Override
-        public String describe() {
-            return "install " + path;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return RollbackStrategy.ofActions(new UndoInstallFile(path, kept, staged));
-        }
-
-        @Override
-        public Optional<Probe> createProbeForNothingToUndo() {
-            return Optional.of(new Probe.PathAbsentProbe(path));
-        }
-
-        @Override
-        public PredictedHostState applyToPredictedState(PredictedHostState before) {
-            return (before.exists(path) ? before.withPathMoved(path, kept) : before).withPathMoved(staged, path);
-        }
-    }
-
-    /** Replaces an expired certificate like {@link InstallFile}, but a rollback keeps the new certificate. */
-    @StoredName("file.replace-expired-cert")
-    record ReplaceExpiredCertificate(InstallFile place) implements FileAction {
-        @Override
-        public List<Effect> effects() {
-            return place.effects();
-        }
-
-        @Override
-        public String describe() {
-            return place.describe() + " (not undone by a rollback)";
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.PermanentChange("the renewed certificate in " + place.path()
-                    + " is retained because the old certificate has expired or is about to expire");
-        }
-
-        @Override
-        public PredictedHostState applyToPredictedState(PredictedHostState before) {
-            return place.applyToPredictedState(before);
-        }
-    }
-
-    /** Undoes {@link InstallFile} by moving the new file back to its staging path and restoring the original. */
-    @StoredName("file.undo-install")
-    record UndoInstallFile(String path, String kept, String staged) implements FileAction {
-        @Override
-        public List<Effect> effects() {
-            return List.of(new Effect.MovesPath(path, staged), new Effect.MovesPath(kept, path));
-        }
-
-        @Override
-        public String describe() {
-            return "remove the new version of " + path + " and restore the original file, if there was one";
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because this action runs only during a rollback");
-        }
-
-        @Override
-        public PredictedHostState applyToPredictedState(PredictedHostState before) {
-            var undone = before.withPathMoved(path, staged);
-            return undone.exists(kept) ? undone.withPathMoved(kept, path) : undone;
-        }
-    }
-
-    /**
-     * Copies a file that may contain secrets into the run's working directory, and replaces one non-secret substring in
-     * the copy. Preserves the owner and mode.
-     */
-    @StoredName("file.copy-and-replace")
-    record CopyFileAndReplaceText(String path, String copy, String part, String replacement) implements FileAction {
-        @Override
-        public List<Effect> effects() {
-            return List.of(new Effect.CreatesFile(copy));
-        }
-
-        @Override
-        public String describe() {
-            return "prepare " + copy;
-        }
-
-        @Override
-        public boolean requiresFreeDiskSpace() {
-            return true;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return RollbackStrategy.ofActions(new RemoveUploadedFile(copy));
         }
     }
 
@@ -441,10 +193,10 @@ public sealed interface FileAction extends Action
             return "set the owner and mode of " + path + " (" + attributes + ")";
         }
 
+        /** Returns no undo, because the action changes only a file or directory that this run created. */
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because the action changes only a file or directory that this run created");
+            return RollbackStrategy.NONE;
         }
     }
 
@@ -464,11 +216,6 @@ public sealed interface FileAction extends Action
         @Override
         public String describe() {
             return "create directory " + path + " with its original owner and mode";
-        }
-
-        @Override
-        public boolean requiresFreeDiskSpace() {
-            return true;
         }
 
         @Override
@@ -521,15 +268,10 @@ public sealed interface FileAction extends Action
                     + getParentDirectory(paths.getFirst()) + " into " + into;
         }
 
-        @Override
-        public boolean requiresFreeDiskSpace() {
-            return true;
-        }
-
+        /** Returns no undo, because the action writes only to this run's working directory. */
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because the action writes only to this run's working directory");
+            return RollbackStrategy.NONE;
         }
 
         @Override

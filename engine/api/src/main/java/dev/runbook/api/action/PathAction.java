@@ -1,248 +1,344 @@
 package dev.runbook.api.action;
 
 import dev.runbook.api.model.PathResolution;
-import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
-import dev.runbook.api.model.Sha256;
+import dev.runbook.api.model.ShellArgumentSplitter;
 import dev.runbook.api.model.StoredName;
+import dev.runbook.api.model.StoredNames;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Brings a path that the user named into a requested state, with the result of the Ansible modules {@code copy} and
- * {@code file}.
+ * Brings a path into a requested state. This is the one way to write, edit, link or remove a file. Start with a static
+ * method, and add options:
  *
- * <p>Unlike other file actions, these actions do not depend on what the plan saw. The host resolves the path, changes
- * only what differs, and records what it found in the run's directory. {@link FileAction.RestorePath} undoes the change
- * from that record. The shell functions are in {@code paths.sh}.
+ * {@snippet :
+ * PathAction.edit("/etc/sudoers", edit).withMode("0440").validatedBy(Optional.of("visudo -cf %s"))
+ * }
+ *
+ * <p>{@code FileStepType} gathers the facts for these actions, omits those that would change nothing, and shows diffs.
+ *
+ * <p>The host resolves the path, changes only what differs, and records what it found in the run's directory. {@link
+ * FileAction.RestorePath} undoes the change from that record. The shell functions are in {@code paths.sh}. The results are
+ * those of the Ansible modules {@code copy} and {@code file}.
+ *
+ * @param path an absolute path, which may contain symbolic links and {@code ..}. The static methods throw an
+ *     IllegalArgumentException for a relative path.
+ * @param attributes the mode, owner and group that the path must get
  */
-public sealed interface PathAction extends FileAction {
+@StoredName("path.change")
+public record PathAction(String path, Goal goal, RequestedFileAttributes attributes, WriteOptions options)
+        implements FileAction {
     /** The deadline of actions that may have to copy or hash a large file or tree. */
-    Duration SLOW_DEADLINE = Duration.ofMinutes(10);
+    public static final Duration SLOW_DEADLINE = Duration.ofMinutes(10);
 
-    /** Returns the number of the change, starting at 1. The number names the record, and is unique on the host. */
-    int number();
+    private static final Duration VALIDATION_TIMEOUT = Duration.ofMinutes(2);
 
-    /** Returns the absolute path as the runbook names it. The path may contain symbolic links and {@code ..}. */
-    String path();
-
-    /** Returns where a transfer must stage the content for a change. The file is deleted when the run ends. */
-    static String toStagingPath(String run, int number) {
-        return TransferAction.toPathInRunDirectory(run, "path-" + number + ".upload");
+    public PathAction(String path, Goal goal) {
+        this(path, goal, RequestedFileAttributes.NONE, WriteOptions.NONE);
     }
 
-    /** Returns the mode, owner and group that the path must get. */
-    default RequestedFileAttributes attributes() {
-        return RequestedFileAttributes.NONE;
+    /** Writes a text file in an existing directory. A symbolic link at the path is replaced. */
+    public static PathAction write(String path, SecretText content) {
+        return create(path, new Text(Optional.empty(), content));
     }
 
-    /** Returns the conditions under which the action writes a file. */
-    default WriteOptions writeOptions() {
-        return WriteOptions.NONE;
+    /** Edits an existing file. Follows a symbolic link. */
+    public static PathAction edit(String path, TextEdit edit) {
+        return edit(path, edit, IfMissing.FAIL);
     }
 
-    @Override
-    default Duration deadline() {
-        return writeOptions().extend(FileAction.super.deadline());
+    public static PathAction edit(String path, TextEdit edit, IfMissing ifMissing) {
+        return create(path, new Edit(edit, ifMissing));
     }
 
-    /** Returns a sentence for each symbolic link that the action is expected to follow. */
-    default List<String> describeFollowedLinks(PredictedHostState before) {
-        var links = new ArrayList<String>();
-        BiConsumer<String, String> listener =
-                (link, target) -> links.add("follows the symbolic link " + link + " to " + target);
-        boolean followsLastLink = switch (this) {
-            case EnsureLink _, RemovePath _ -> false;
-            case WriteFile _, WriteUploadedFile _, CopyHostPath _ ->
-                PathResolution.resolve(before, path(), true)
-                        instanceof PathResolution.Resolved(var _, PathState.Directory _);
-            case EditFile _,
-                    SetTreeAttributes _,
-                    EnsureDirectory _,
-                    TouchPath _,
-                    SetPathAttributes _,
-                    ExtractArchive _ -> true;
-        };
-        var _ = PathResolution.resolve(before, path(), followsLastLink, listener);
-        if (this instanceof CopyHostPath copy) {
-            var _ = PathResolution.resolve(before, copy.source(), true, listener);
-        } else if (this instanceof ExtractArchive extract) {
-            var _ = PathResolution.resolve(before, extract.source(), true, listener);
-        }
-        return links;
+    /** Creates a symbolic link, or changes the target of an existing link. */
+    public static PathAction link(String path, String target) {
+        return create(path, new Link(target, /* replacesFile= */ false));
     }
 
-    /** Predicts what the action does on a host in the given state. */
-    PathPrediction predict(PredictedHostState before);
-
-    @Override
-    default List<Effect> effects() {
-        return List.of(new Effect.ChangesPath(path()));
+    /** Creates a directory and its missing parents. */
+    public static PathAction directory(String path) {
+        return create(path, new Directory(/* updatesExisting= */ true));
     }
 
-    @Override
-    default RollbackStrategy rollbackStrategy() {
-        return RollbackStrategy.ofActions(new RestorePath(number(), path()));
-    }
-
-    @Override
-    default boolean requiresFreeDiskSpace() {
-        return true;
-    }
-
-    @Override
-    default PredictedHostState applyToPredictedState(PredictedHostState before) {
-        var after = switch (predict(before)) {
-            case PathPrediction.Change change ->
-                change.after().withFileDetails(change.after().files().withChangedPath(change.path()));
-            case PathPrediction.NoChange _, PathPrediction.Refusal _ -> before;
-        };
-        return after.withFileDetails(after.files().withChangeCount(number()));
+    /** Removes a file, a symbolic link or a directory tree, which the run retains. */
+    public static PathAction remove(String path) {
+        return create(path, new Absent());
     }
 
     /**
-     * Writes a text file. A symbolic link at the path is replaced, unless it leads to a directory.
+     * Installs a file or link that an earlier action has prepared, with its owner and mode and without copying it.
+     *
+     * @param workPath the prepared file, as described at {@link #retainingOriginalAt}
+     */
+    public static PathAction install(String workPath, String path) {
+        return create(path, new WorkFile()).retainingOriginalAt(workPath);
+    }
+
+    private static PathAction create(String path, Goal goal) {
+        var _ = PathResolution.normalizeAbsolutePath("path", path);
+        return new PathAction(PathResolution.tidy(path), goal);
+    }
+
+    public PathAction withAttributes(RequestedFileAttributes other) {
+        return new PathAction(path, goal, other, options);
+    }
+
+    /** Sets the mode, in octal or symbolic. Throws an IllegalArgumentException if the mode is invalid. */
+    public PathAction withMode(String mode) {
+        var changed = attributes.withMode(Optional.of(mode));
+        changed.validate();
+        return withAttributes(changed);
+    }
+
+    /** Sets whether an existing path is left as it is, including its owner and mode. */
+    public PathAction keepingExisting(boolean keeps) {
+        return with(new WriteOptions(
+                keeps, options.validator(), options.expectedSha256(), options.workPath(), options.permanentChange()));
+    }
+
+    /**
+     * Sets the command that must accept new content before it replaces the file.
+     *
+     * @param command a command line that runs without a shell, with {@code %s} for the path of the new content
+     */
+    public PathAction validatedBy(Optional<String> command) {
+        return withValidator(command.filter(line -> !line.isEmpty())
+                .map(line ->
+                        new WriteOptions.Validator(ShellArgumentSplitter.splitCommandLine(line), VALIDATION_TIMEOUT)));
+    }
+
+    public PathAction withValidator(Optional<WriteOptions.Validator> other) {
+        return with(new WriteOptions(
+                options.keepsExisting(),
+                other,
+                options.expectedSha256(),
+                options.workPath(),
+                options.permanentChange()));
+    }
+
+    /**
+     * Makes a write fail if the file is not as the plan saw it. The path must not contain symbolic links.
+     *
+     * @param sha256 the hash of the current content, or {@link WriteOptions#MISSING}
+     */
+    public PathAction expecting(String sha256) {
+        return with(new WriteOptions(
+                options.keepsExisting(),
+                options.validator(),
+                Optional.of(sha256),
+                options.workPath(),
+                options.permanentChange()));
+    }
+
+    /**
+     * Retains a replaced file as {@code workPath.before}, where people and later runs can find it, and never copies it
+     * to another file system.
+     *
+     * @param workPath an unused path in a {@linkplain Effect.CreatesDirectory directory of the run} on the same mount
+     */
+    public PathAction retainingOriginalAt(String workPath) {
+        return with(new WriteOptions(
+                options.keepsExisting(),
+                options.validator(),
+                options.expectedSha256(),
+                Optional.of(workPath),
+                options.permanentChange()));
+    }
+
+    /** Makes a rollback keep the change, and report it as a {@link RollbackStrategy.PermanentChange}. */
+    public PathAction withoutUndo(String difference) {
+        return with(new WriteOptions(
+                options.keepsExisting(),
+                options.validator(),
+                options.expectedSha256(),
+                options.workPath(),
+                Optional.of(difference)));
+    }
+
+    private PathAction with(WriteOptions other) {
+        return new PathAction(path, goal, attributes, other);
+    }
+
+    /** Predicts what the action does on a host in the given state. */
+    public PathPrediction predict(PredictedHostState before) {
+        return new PathPredictor(before, path).predict(this);
+    }
+
+    @Override
+    public String kind() {
+        return StoredNames.of(goal.getClass());
+    }
+
+    @Override
+    public String describe() {
+        var subject = path + attributes.describe();
+        return switch (goal) {
+                    case Text _ when replacesPlannedContent() -> "edit " + subject;
+                    case Text _, Upload _ -> "write " + subject;
+                    case Copy copy ->
+                        (isStaged(copy.source())
+                                        ? "write "
+                                        : "copy " + copy.source()
+                                                + (copy.fileName().isEmpty() ? "/" : "") + " to ")
+                                + subject;
+                    case Edit edit -> "edit " + subject + ": " + edit.edit().describe();
+                    case WorkFile _ -> "install " + path;
+                    case TreeAttributes _ -> "set the attributes of everything in " + subject;
+                    case Directory _ -> "ensure that directory " + path + " exists" + attributes.describe();
+                    case Link link -> "link " + path + " to " + link.target();
+                    case Touch _ -> "touch " + subject;
+                    case Attributes _ when attributes.isEmpty() -> "check that " + path + " exists";
+                    case Attributes(var expected) ->
+                        "set the attributes of " + (expected == ExpectedPath.OPTIONAL_TARGET ? "the target of " : "")
+                                + subject;
+                    case Absent _ -> "remove " + path;
+                    case Archive archive ->
+                        "extract " + (isStaged(archive.source()) ? "the archive" : archive.source()) + " into "
+                                + subject
+                                + archive.options().describe()
+                                + archive.creates()
+                                        .map(other -> ", unless " + other + " exists")
+                                        .orElse("");
+                }
+                + options.describe()
+                + (goal instanceof Text text && text.content().findPlainText().isEmpty()
+                        ? streamSecretNames()
+                                .distinct()
+                                .collect(Collectors.joining(", ", ", which contains these secrets: ", ""))
+                        : "");
+    }
+
+    private boolean replacesPlannedContent() {
+        return options.expectedSha256()
+                .filter(hash -> !hash.equals(WriteOptions.MISSING))
+                .isPresent();
+    }
+
+    /** Returns whether a source is a file that an earlier action puts into the run's directory. */
+    public static boolean isStaged(String source) {
+        return source.startsWith(TransferAction.RUN_DIRECTORY_PREFIX);
+    }
+
+    @Override
+    public List<Effect> effects() {
+        var effects = new ArrayList<Effect>();
+        effects.add(
+                switch (goal) {
+                    // The expected hash already protects an edit that somebody makes during a pause.
+                    case Text _
+                    when options.expectedSha256().isPresent() ->
+                        replacesPlannedContent() ? new Effect.ChangesPath(path) : new Effect.CreatesFile(path);
+                    case Text _, Upload _, Copy _, WorkFile _, Link _ -> new Effect.OverwritesPath(path);
+                    case Absent _ -> new Effect.RemovesPath(path);
+                    case Edit _, TreeAttributes _, Directory _, Touch _, Attributes _, Archive _ ->
+                        new Effect.ChangesPath(path);
+                });
+        if (goal instanceof Archive archive) {
+            effects.add(new Effect.WritesIntoDirectory(path, "", Optional.of(archive.source())));
+        }
+        findFileName()
+                .ifPresent(name -> effects.add(new Effect.WritesIntoDirectory(
+                        path, name, goal instanceof Copy copy ? Optional.of(copy.source()) : Optional.empty())));
+        options.findRetainedPath().map(Effect.CreatesFile::new).ifPresent(effects::add);
+        if (!attributes.isEmpty()) {
+            effects.add(new Effect.SetsAttributes(attributes));
+        }
+        return effects;
+    }
+
+    /** Returns the name that the written file gets if the path is a directory. */
+    public Optional<String> findFileName() {
+        return switch (goal) {
+            case Text text -> text.fileName();
+            case Upload upload -> Optional.of(upload.fileName());
+            case Copy copy -> Optional.of(copy.fileName());
+            case Goal _ -> Optional.empty();
+        };
+    }
+
+    @Override
+    public Duration deadline() {
+        var deadline = switch (goal) {
+            case Upload upload -> Duration.ofSeconds(60 + upload.size() / TransferAction.SLOWEST_BYTES_PER_SECOND);
+            case Archive archive -> archive.deadline();
+            case Copy _, TreeAttributes _, Absent _ -> SLOW_DEADLINE;
+            case Text _, Edit _, WorkFile _, Directory _, Link _, Touch _, Attributes _ -> FileAction.super.deadline();
+        };
+        return deadline.plus(
+                options.validator().map(WriteOptions.Validator::timeout).orElse(Duration.ZERO));
+    }
+
+    @Override
+    public Stream<String> streamSecretNames() {
+        return switch (goal) {
+            case Text text -> text.content().streamSecretNames();
+            case Edit edit -> edit.edit().text().streamSecretNames();
+            case Goal _ -> Stream.empty();
+        };
+    }
+
+    @Override
+    public RollbackStrategy rollbackStrategy() {
+        return options.permanentChange()
+                .<RollbackStrategy>map(RollbackStrategy.PermanentChange::new)
+                .orElseGet(() -> RollbackStrategy.ofActions(new RestorePath(path)));
+    }
+
+    @Override
+    public PredictedHostState applyToPredictedState(PredictedHostState before) {
+        return predict(before) instanceof PathPrediction.Change(var changed, var _, var after)
+                ? after.withFileDetails(after.files().withChangedPath(changed))
+                : before.withFileDetails(before.files().withChangedPath(path));
+    }
+
+    /** What an edit does if the file does not exist. */
+    public enum IfMissing {
+        FAIL,
+        /** Edits an empty file, and creates it together with its parent directories. */
+        CREATE,
+        SKIP
+    }
+
+    /** What {@link Attributes} must find at the path. */
+    public enum ExpectedPath {
+        FILE,
+        FILE_OR_DIRECTORY,
+        /** The path is a link that need not have a target. Without a target, the action does nothing. */
+        OPTIONAL_TARGET
+    }
+
+    /** The state that the path must get. */
+    public sealed interface Goal {}
+
+    /**
+     * A text file. A symbolic link at the path is replaced, unless it leads to a directory.
      *
      * @param fileName the name that the file gets if the path is a directory, or empty to refuse a directory
      */
     @StoredName("path.write")
-    record WriteFile(
-            int number,
-            String path,
-            RequestedFileAttributes attributes,
-            Optional<String> fileName,
-            SecretText content,
-            Optional<WriteOptions> options)
-            implements PathAction {
-        public WriteFile(
-                int number,
-                String path,
-                RequestedFileAttributes attributes,
-                Optional<String> fileName,
-                SecretText content) {
-            this(number, path, attributes, fileName, content, Optional.empty());
-        }
-
-        @Override
-        public WriteOptions writeOptions() {
-            return options.orElse(WriteOptions.NONE);
-        }
-
-        @Override
-        public List<Effect> effects() {
-            return fileName.<List<Effect>>map(name -> List.of(
-                            new Effect.OverwritesPath(path),
-                            new Effect.WritesIntoDirectory(path, name, Optional.empty())))
-                    .orElseGet(() -> List.of(new Effect.OverwritesPath(path)));
-        }
-
-        @Override
-        public String describe() {
-            return "write " + path + attributes.describe()
-                    + writeOptions().describe()
-                    + (content.findPlainText().isPresent()
-                            ? ""
-                            : ", which contains these secrets: "
-                                    + streamSecretNames().distinct().collect(Collectors.joining(", ")));
-        }
-
-        @Override
-        public Stream<String> streamSecretNames() {
-            return content.streamSecretNames();
-        }
-
-        @Override
-        public PathPrediction predict(PredictedHostState before) {
-            var text = content.findPlainText();
-            return new PathPredictor(before, path)
-                    .predictWrite(
-                            fileName,
-                            writeOptions(),
-                            attributes,
-                            text.map(Sha256::hashText),
-                            owner -> text.<PathState>map(plain -> new PathState.TextFile(plain, owner))
-                                    .orElse(new PathState.FileWithUnknownContent(owner)));
-        }
-    }
+    public record Text(Optional<String> fileName, SecretText content) implements Goal {}
 
     /**
-     * Writes a file like {@link WriteFile}, with the content that an earlier action sent to {@link #uploadPath}.
+     * A file like {@link Text}, with the content that an earlier action has sent to the run's directory.
      *
-     * @param fileName the name that the file gets if the path is a directory
+     * @param source a result of {@link TransferAction#toPathInRunDirectory}
      * @param size the size of the content in bytes
      */
     @StoredName("path.write-upload")
-    record WriteUploadedFile(
-            int number,
-            String path,
-            RequestedFileAttributes attributes,
-            String fileName,
-            long size,
-            String sha256,
-            Optional<WriteOptions> options)
-            implements PathAction {
-        public WriteUploadedFile(
-                int number,
-                String path,
-                RequestedFileAttributes attributes,
-                String fileName,
-                long size,
-                String sha256) {
-            this(number, path, attributes, fileName, size, sha256, Optional.empty());
-        }
-
-        @Override
-        public WriteOptions writeOptions() {
-            return options.orElse(WriteOptions.NONE);
-        }
-
-        /** Returns the name of the uploaded file in the run's directory on the host. */
-        public String uploadName() {
-            return "path-" + number + ".upload";
-        }
-
-        public String uploadPath(String run) {
-            return TransferAction.toPathInRunDirectory(run, uploadName());
-        }
-
-        @Override
-        public List<Effect> effects() {
-            return List.of(
-                    new Effect.OverwritesPath(path.endsWith("/") ? path + fileName : path),
-                    new Effect.WritesIntoDirectory(path, fileName, Optional.empty()));
-        }
-
-        @Override
-        public String describe() {
-            return "write " + path + attributes.describe() + writeOptions().describe();
-        }
-
-        @Override
-        public Duration deadline() {
-            return writeOptions().extend(Duration.ofSeconds(60 + size / TransferAction.SLOWEST_BYTES_PER_SECOND));
-        }
-
-        @Override
-        public PathPrediction predict(PredictedHostState before) {
-            return new PathPredictor(before, path)
-                    .predictWrite(
-                            Optional.of(fileName),
-                            writeOptions(),
-                            attributes,
-                            Optional.of(sha256),
-                            owner -> new PathState.HashedFile(sha256, owner));
-        }
-    }
+    public record Upload(String source, String fileName, long size, String sha256) implements Goal {}
 
     /**
-     * Copies a file of the same host like {@link WriteFile}, or merges a directory of that host into the path.
+     * A copy of a file of the same host like {@link Text}, or a directory of that host merged into the path.
      *
      * @param source an absolute path, or a result of {@link TransferAction#toPathInRunDirectory}
      * @param fileName the name that the copy gets inside the path, if the path or the source is a directory. If it is empty,
@@ -252,265 +348,91 @@ public sealed interface PathAction extends FileAction {
      * @param isSecret whether retained copies of the new content must be deleted when the run ends
      */
     @StoredName("path.copy")
-    record CopyHostPath(
-            int number,
-            String path,
-            RequestedFileAttributes attributes,
-            String source,
-            String fileName,
-            boolean preservesMode,
-            Optional<String> sha256,
-            boolean isSecret,
-            WriteOptions writeOptions)
-            implements PathAction {
-        @Override
-        public List<Effect> effects() {
-            return List.of(
-                    new Effect.OverwritesPath(path),
-                    new Effect.WritesIntoDirectory(path, fileName, Optional.of(source)));
-        }
-
-        /** Returns whether the source is a file that an earlier action puts into the run's directory. */
-        public boolean hasStagedSource() {
-            return source.startsWith(TransferAction.RUN_DIRECTORY_PREFIX);
-        }
-
-        @Override
-        public String describe() {
-            return (hasStagedSource() ? "write " : "copy " + source + (fileName.isEmpty() ? "/" : "") + " to ")
-                    + path
-                    + attributes.describe()
-                    + writeOptions.describe();
-        }
-
-        @Override
-        public Duration deadline() {
-            return writeOptions.extend(SLOW_DEADLINE);
-        }
-
-        @Override
-        public PathPrediction predict(PredictedHostState before) {
-            return new PathPredictor(before, path).predictCopy(this);
-        }
-    }
+    public record Copy(String source, String fileName, boolean preservesMode, Optional<String> sha256, boolean isSecret)
+            implements Goal {}
 
     /**
-     * Edits the content that a file has when the action runs. Follows a symbolic link.
-     *
-     * <p>The controller reads the file and edits it in memory. The host installs the result only if the file has not changed
-     * in the meantime, and otherwise the controller starts again. The content is never journaled.
+     * The edited content of the file. The controller reads the file and edits it in memory. The host installs the result
+     * only if the file has not changed in the meantime, and otherwise the controller starts again.
      */
     @StoredName("path.edit")
-    record EditFile(
-            int number,
-            String path,
-            RequestedFileAttributes attributes,
-            TextEdit edit,
-            IfMissing ifMissing,
-            WriteOptions writeOptions)
-            implements PathAction {
+    public record Edit(TextEdit edit, IfMissing ifMissing) implements Goal {
         /** The size limit of the file. */
         public static final int MAX_BYTES = 4 << 20;
 
-        /** What the action does if the file does not exist. */
-        public enum IfMissing {
-            FAIL,
-            CREATE,
-            SKIP
-        }
-
-        @Override
-        public String describe() {
-            return "edit " + path + attributes.describe() + ": " + edit.describe() + writeOptions.describe();
-        }
-
-        @Override
-        public Stream<String> streamSecretNames() {
-            return edit.text().streamSecretNames();
-        }
-
-        @Override
-        public PathPrediction predict(PredictedHostState before) {
-            return new PathPredictor(before, path).predictEdit(this);
+        /**
+         * Returns the edited content.
+         *
+         * @throws IllegalArgumentException if the edit fails. The message has none of the content.
+         */
+        public byte[] apply(byte[] content, String revealed) {
+            try {
+                var text = edit.charset()
+                        .newDecoder()
+                        .decode(ByteBuffer.wrap(content))
+                        .toString();
+                return edit.apply(text, revealed).getBytes(edit.charset());
+            } catch (CharacterCodingException e) {
+                throw new IllegalArgumentException("the file is not valid " + edit.charset(), e);
+            } catch (RuntimeException | StackOverflowError e) {
+                // The message of an unintended exception, such as a NumberFormatException, may quote a private file.
+                throw e instanceof IllegalArgumentException intended && e.getClass() == IllegalArgumentException.class
+                        ? intended
+                        : new IllegalArgumentException(
+                                "the edit threw " + e.getClass().getName());
+            }
         }
     }
 
-    /** Sets the attributes of everything below a directory. Symbolic links below the directory are not followed. */
+    /** See {@link #install}. */
+    @StoredName("path.install")
+    public record WorkFile() implements Goal {}
+
+    /** The attributes of everything below a directory. Symbolic links below the directory are not followed. */
     @StoredName("path.set-tree-attributes")
-    record SetTreeAttributes(int number, String path, RequestedFileAttributes attributes) implements PathAction {
-        @Override
-        public String describe() {
-            return "set the attributes of everything in " + path + attributes.describe();
-        }
-
-        @Override
-        public Duration deadline() {
-            return SLOW_DEADLINE;
-        }
-
-        @Override
-        public PathPrediction predict(PredictedHostState before) {
-            return new PathPredictor(before, path).predictTreeAttributes(attributes);
-        }
-    }
+    public record TreeAttributes() implements Goal {}
 
     /**
-     * Creates a directory and its missing parents, all with the requested attributes.
+     * A directory. Its missing parents are created too, all with the requested attributes.
      *
      * @param updatesExisting whether an existing directory gets the attributes too, and a dangling link is followed
      */
     @StoredName("path.ensure-directory")
-    record EnsureDirectory(int number, String path, RequestedFileAttributes attributes, boolean updatesExisting)
-            implements PathAction {
-        @Override
-        public String describe() {
-            return "ensure that directory " + path + " exists" + attributes.describe();
-        }
+    public record Directory(boolean updatesExisting) implements Goal {}
 
-        @Override
-        public PathPrediction predict(PredictedHostState before) {
-            return new PathPredictor(before, path).predictDirectory(attributes, updatesExisting);
-        }
-    }
-
-    /**
-     * Creates a symbolic link, or changes the target of an existing link.
-     *
-     * @param replacesFile whether the link may take the place of a file. By default, a file is refused.
-     */
+    /** A symbolic link. It takes the place of a file only if {@code replacesFile} is true. */
     @StoredName("path.ensure-link")
-    record EnsureLink(int number, String path, String target, Optional<Boolean> replacesFile) implements PathAction {
-        public EnsureLink(int number, String path, String target) {
-            this(number, path, target, Optional.empty());
-        }
+    public record Link(String target, boolean replacesFile) implements Goal {}
 
-        @Override
-        public List<Effect> effects() {
-            return List.of(new Effect.OverwritesPath(path));
-        }
-
-        @Override
-        public String describe() {
-            return "link " + path + " to " + target;
-        }
-
-        @Override
-        public PathPrediction predict(PredictedHostState before) {
-            return new PathPredictor(before, path).predictLink(target, replacesFile.orElse(false));
-        }
-    }
-
-    /** Creates an empty file, or updates the timestamps of an existing path. Follows a symbolic link. */
+    /** An empty file, or an existing path with updated timestamps. Follows a symbolic link. */
     @StoredName("path.touch")
-    record TouchPath(int number, String path, RequestedFileAttributes attributes) implements PathAction {
-        @Override
-        public String describe() {
-            return "touch " + path + attributes.describe();
-        }
+    public record Touch() implements Goal {}
 
-        @Override
-        public PathPrediction predict(PredictedHostState before) {
-            return new PathPredictor(before, path).predictTouch(attributes);
-        }
-    }
-
-    /**
-     * Sets the attributes of an existing path, but not of the contents of a directory. Follows a symbolic link.
-     */
+    /** The attributes of an existing path, but not of the contents of a directory. Follows a symbolic link. */
     @StoredName("path.set-attributes")
-    record SetPathAttributes(int number, String path, RequestedFileAttributes attributes, ExpectedPath expected)
-            implements PathAction {
-        /** What the action must find at the path. */
-        public enum ExpectedPath {
-            FILE,
-            FILE_OR_DIRECTORY,
-            /** The path is a link that need not have a target. Without a target, the action does nothing. */
-            OPTIONAL_TARGET
-        }
+    public record Attributes(ExpectedPath expected) implements Goal {}
 
-        @Override
-        public String describe() {
-            return attributes.isEmpty()
-                    ? "check that " + path + " exists"
-                    : "set the attributes of " + (expected == ExpectedPath.OPTIONAL_TARGET ? "the target of " : "")
-                            + path + attributes.describe();
-        }
-
-        @Override
-        public PathPrediction predict(PredictedHostState before) {
-            return new PathPredictor(before, path).predictAttributes(attributes, expected);
-        }
-    }
-
-    /** Removes a file, a symbolic link or a directory tree by moving it to where the run retains it. */
+    /** See {@link #remove}. */
     @StoredName("path.remove")
-    record RemovePath(int number, String path) implements PathAction {
-        @Override
-        public List<Effect> effects() {
-            return List.of(new Effect.RemovesPath(path));
-        }
-
-        @Override
-        public String describe() {
-            return "remove " + path;
-        }
-
-        @Override
-        public Duration deadline() {
-            return SLOW_DEADLINE;
-        }
-
-        @Override
-        public PathPrediction predict(PredictedHostState before) {
-            return new PathPredictor(before, path).predictRemoval();
-        }
-    }
+    public record Absent() implements Goal {}
 
     /**
-     * Extracts a tar or zip archive into an existing directory, and never writes outside that directory. The attributes
-     * apply to the extracted paths. The shell functions are in {@code archives.sh}.
+     * The contents of a tar or zip archive in an existing directory. Nothing is written outside that directory. The
+     * attributes apply to the extracted paths. The shell functions are in {@code archives.sh}.
      *
-     * @param source an absolute path on the host, or a result of {@link #toStagingPath}
+     * @param source an absolute path on the host, or a result of {@link TransferAction#toPathInRunDirectory}
      * @param creates a path whose existence means that there is nothing to do
      * @param receipt the name under which the host remembers the extraction, in lowercase letters and digits. The name
      *     must differ for other destinations, attributes or options.
      * @param deadline the time limit for unpacking and installing all paths
      */
     @StoredName("path.extract-archive")
-    record ExtractArchive(
-            int number,
-            String path,
-            RequestedFileAttributes attributes,
-            String source,
-            ExtractionOptions options,
-            Optional<String> creates,
-            String receipt,
-            Duration deadline)
-            implements PathAction {
-        @Override
-        public List<Effect> effects() {
-            return List.of(new Effect.ChangesPath(path), new Effect.WritesIntoDirectory(path, "", Optional.of(source)));
-        }
-
-        public boolean hasStagedSource() {
-            return source.startsWith(TransferAction.RUN_DIRECTORY_PREFIX);
-        }
-
+    public record Archive(
+            String source, ExtractionOptions options, Optional<String> creates, String receipt, Duration deadline)
+            implements Goal {
         /** Returns the file that stands for the extracted paths on a simulated host. It contains the archive's SHA-256. */
         public static String toSimulatedPath(String directory, String receipt) {
             return (directory.equals("/") ? "" : directory) + "/extracted-" + receipt;
-        }
-
-        @Override
-        public String describe() {
-            return "extract " + (hasStagedSource() ? "the archive" : source) + " into " + path + attributes.describe()
-                    + options.describe()
-                    + creates.map(other -> ", unless " + other + " exists").orElse("");
-        }
-
-        @Override
-        public PathPrediction predict(PredictedHostState before) {
-            return new PathPredictor(before, path).predictExtraction(this);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.runbook.api.action;
 
 import dev.runbook.api.model.PredictedHostState;
+import java.util.List;
 
 /**
  * What a {@link PathAction} is expected to do. The prediction is certain only if {@link
@@ -20,4 +21,14 @@ public sealed interface PathPrediction {
 
     /** The action cannot succeed. The components are those of a {@link dev.runbook.api.model.Problem}. */
     record Refusal(String code, String summary, String hint) implements PathPrediction {}
+
+    /** Returns the changes that any action is expected to make to paths, as far as its effects declare them. */
+    static List<Change> listChanges(Action action, PredictedHostState before) {
+        if (action instanceof PathAction known) {
+            return known.predict(before) instanceof Change change ? List.of(change) : List.of();
+        }
+        return action.streamEffects(Effect.PathEffect.class)
+                .flatMap(effect -> effect.paths().stream().map(path -> new PathPredictor(before, path).predict(effect)))
+                .toList();
+    }
 }

@@ -1,6 +1,6 @@
 package dev.runbook.api.action;
 
-import dev.runbook.api.action.PathAction.SetPathAttributes.ExpectedPath;
+import dev.runbook.api.action.PathAction.ExpectedPath;
 import dev.runbook.api.action.PathPrediction.Change;
 import dev.runbook.api.action.PathPrediction.NoChange;
 import dev.runbook.api.action.PathPrediction.Refusal;
@@ -14,7 +14,8 @@ import dev.runbook.api.model.PathResolution.Unresolvable;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
-import dev.runbook.api.model.Sha256;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -28,33 +29,78 @@ record PathPredictor(PredictedHostState host, String path) {
 
     private static final int SETUID_AND_SETGID = 06000;
 
-    /**
-     * Predicts the writing of a file.
-     *
-     * @param fileName the name that the file gets if the path is a directory, or empty to refuse a directory
-     * @param sha256 the hash of the new content, or empty if the content is secret
-     * @param file creates the state of the new file from its attributes
-     */
-    PathPrediction predictWrite(
-            Optional<String> fileName,
-            WriteOptions options,
-            RequestedFileAttributes requested,
-            Optional<String> sha256,
-            Function<PathAttributes, PathState> file) {
-        if (!isDirectory()) {
-            return predictWrite(options, requested, sha256, file);
+    PathPrediction predict(PathAction action) {
+        var requested = action.attributes();
+        if (action.options().expectedSha256().isPresent()
+                || action.options().workPath().isPresent()) {
+            return predictPlannedWrite(action);
         }
-        return fileName.map(name ->
-                        new PathPredictor(host, path + "/" + name).predictWrite(options, requested, sha256, file))
+        return switch (action.goal()) {
+            case PathAction.Text(var _, var content) ->
+                predictWrite(action, requested, toFile(content.findPlainText()));
+            case PathAction.Upload upload ->
+                predictWrite(action, requested, new PathState.HashedFile(upload.sha256(), NEW_FILE));
+            case PathAction.Copy copy -> predictCopy(action, copy);
+            case PathAction.Edit edit -> predictEdit(action, edit);
+            case PathAction.WorkFile _ -> predictPlannedWrite(action);
+            case PathAction.TreeAttributes _ -> predictTreeAttributes(requested);
+            case PathAction.Directory(var updatesExisting) -> predictDirectory(requested, updatesExisting);
+            case PathAction.Link(var target, var replacesFile) -> predictLink(target, replacesFile);
+            case PathAction.Touch _ -> predictTouch(requested);
+            case PathAction.Attributes(var expected) -> predictAttributes(requested, expected);
+            case PathAction.Absent _ -> predictRemoval();
+            case PathAction.Archive archive -> predictExtraction(archive);
+        };
+    }
+
+    /** An effect does not say how a file is written, so an existing file is assumed to keep its inode. */
+    Change predict(Effect.PathEffect effect) {
+        boolean isWrite = effect instanceof Effect.ChangesPath || effect instanceof Effect.OverwritesPath;
+        var resolved = PathResolution.resolve(host, path, isWrite) instanceof Resolved found ? found.path() : path;
+        return new Change(
+                resolved,
+                isWrite && host.exists(resolved),
+                effect instanceof Effect.RemovesPath
+                        ? host.withTreeReplaced(resolved, new PathState.AbsentPath())
+                        : host);
+    }
+
+    /** The step has resolved the path itself, so the parent directories need not have been inspected. */
+    private Change predictPlannedWrite(PathAction action) {
+        var old = host.findPathState(path).filter(_ -> host.exists(path));
+        var after = action.options()
+                .findRetainedPath()
+                .map(retained -> host.withPath(retained, old.orElse(toFile(Optional.empty()))))
+                .orElse(host);
+        if (action.goal() instanceof PathAction.WorkFile) {
+            return new Change(
+                    path, false, after.withPathMoved(action.options().workPath().orElseThrow(), path));
+        }
+        var file = toFile(
+                action.goal() instanceof PathAction.Text text ? text.content().findPlainText() : Optional.empty());
+        var attributes = action.attributes()
+                .applyTo(old.flatMap(PathState::findAttributes).orElse(NEW_FILE));
+        return new Change(path, false, after.withPath(path, file.withAttributes(attributes)));
+    }
+
+    private static PathState toFile(Optional<String> text) {
+        return text.<PathState>map(known -> new PathState.TextFile(known, NEW_FILE))
+                .orElse(new PathState.FileWithUnknownContent(NEW_FILE));
+    }
+
+    /** Predicts the writing of a file, whose state gives only its content. */
+    private PathPrediction predictWrite(PathAction action, RequestedFileAttributes requested, PathState file) {
+        if (!isDirectory()) {
+            return predictWrite(action.options(), requested, file);
+        }
+        return action.findFileName()
+                .map(name -> new PathPredictor(host, path + "/" + name).predictWrite(action.options(), requested, file))
                 .orElseGet(this::refuseDirectoryAsDestination);
     }
 
-    private PathPrediction predictWrite(
-            WriteOptions options,
-            RequestedFileAttributes requested,
-            Optional<String> sha256,
-            Function<PathAttributes, PathState> file) {
-        var created = file.apply(requested.applyTo(NEW_FILE));
+    private PathPrediction predictWrite(WriteOptions options, RequestedFileAttributes requested, PathState file) {
+        var sha256 = file.findContentHash();
+        var created = file.withAttributes(requested.applyTo(NEW_FILE));
         return resolve("write", false, created, found -> {
             if (options.keepsExisting() && !(found.state() instanceof PathState.AbsentPath)) {
                 return new NoChange(found.path(), path + " already exists, and `force` is false");
@@ -67,20 +113,22 @@ record PathPredictor(PredictedHostState host, String path) {
             }
             return found.state()
                     .findAttributes()
-                    .map(old ->
-                            replace(found.path(), file.apply(requested.applyTo(old)), isGuessedAfter(found, requested)))
+                    .map(old -> replace(
+                            found.path(),
+                            file.withAttributes(requested.applyTo(old)),
+                            isGuessedAfter(found, requested)))
                     .orElseGet(() -> replace(found.path(), created, !requested.isComplete()));
         });
     }
 
-    PathPrediction predictCopy(PathAction.CopyHostPath copy) {
-        if (copy.hasStagedSource()) {
-            return predictFileCopy(
-                    copy,
-                    copy.attributes(),
+    private PathPrediction predictCopy(PathAction action, PathAction.Copy copy) {
+        if (PathAction.isStaged(copy.source())) {
+            return predictWrite(
+                    action,
+                    action.attributes(),
                     copy.sha256()
                             .<PathState>map(hash -> new PathState.HashedFile(hash, NEW_FILE))
-                            .orElse(new PathState.FileWithUnknownContent(NEW_FILE)));
+                            .orElse(toFile(Optional.empty())));
         }
         var resolution =
                 PathResolution.resolve(host, copy.source() + (copy.fileName().isEmpty() ? "/" : ""), true);
@@ -91,7 +139,7 @@ record PathPredictor(PredictedHostState host, String path) {
             // Only the host knows the type of the source. If a file does not fit the destination, it must be a
             // directory.
             var asFile = new PathPredictor(host.withStaleFiles(), path)
-                    .predictFileCopy(copy, copy.attributes(), new PathState.FileWithUnknownContent(NEW_FILE));
+                    .predictWrite(action, action.attributes(), toFile(Optional.empty()));
             return copy.fileName().isEmpty() || asFile instanceof Refusal
                     ? predictTreeCopy(copy, copy.source())
                     : asFile;
@@ -106,27 +154,17 @@ record PathPredictor(PredictedHostState host, String path) {
                     "correct `src`, or remove `remote_src` to copy from the controller");
         }
         if (!copy.preservesMode()) {
-            return predictFileCopy(copy, copy.attributes(), file);
+            return predictWrite(action, action.attributes(), file);
         }
-        var requested = copy.attributes().withMode(file.findAttributes().map(PathAttributes::mode));
+        var requested = action.attributes().withMode(file.findAttributes().map(PathAttributes::mode));
         return host.files().guessedAttributes().contains(source)
                 ? new PathPredictor(host.withStaleFiles(), path)
-                        .predictFileCopy(copy, requested, new PathState.FileWithUnknownContent(NEW_FILE))
-                : predictFileCopy(copy, requested, file);
-    }
-
-    private PathPrediction predictFileCopy(
-            PathAction.CopyHostPath copy, RequestedFileAttributes requested, PathState source) {
-        return predictWrite(
-                Optional.of(copy.fileName()),
-                copy.writeOptions(),
-                requested,
-                source.findContentHash(),
-                source::withAttributes);
+                        .predictWrite(action, requested, toFile(Optional.empty()))
+                : predictWrite(action, requested, file);
     }
 
     /** The plan does not list the source. Any known file in the destination may therefore get other content. */
-    private PathPrediction predictTreeCopy(PathAction.CopyHostPath copy, String source) {
+    private PathPrediction predictTreeCopy(PathAction.Copy copy, String source) {
         var top = new PathPredictor(host, copy.fileName().isEmpty() ? path : path + "/" + copy.fileName());
         var prediction = top.predictDirectory(RequestedFileAttributes.NONE, true);
         if (prediction instanceof Refusal) {
@@ -143,13 +181,13 @@ record PathPredictor(PredictedHostState host, String path) {
                 : new Change(change.path(), change.isInPlace(), after.withStaleFiles());
     }
 
-    PathPrediction predictEdit(PathAction.EditFile action) {
+    private PathPrediction predictEdit(PathAction action, PathAction.Edit edit) {
         var resolution = PathResolution.resolve(host, path, true);
         boolean isMissing = resolution instanceof Resolved(var _, var state)
                 ? state instanceof PathState.AbsentPath
                 : !(resolution instanceof NotInspected);
-        if (isMissing && action.ifMissing() != PathAction.EditFile.IfMissing.CREATE) {
-            return action.ifMissing() == PathAction.EditFile.IfMissing.SKIP
+        if (isMissing && edit.ifMissing() != PathAction.IfMissing.CREATE) {
+            return edit.ifMissing() == PathAction.IfMissing.SKIP
                     ? new NoChange(path, path + " does not exist")
                     : new Refusal(
                             "no-such-path",
@@ -157,10 +195,13 @@ record PathPredictor(PredictedHostState host, String path) {
                             "correct the path, or set `create: true`");
         }
         return resolve(
-                "edit", true, new PathState.FileWithUnknownContent(NEW_FILE), found -> predictEdit(action, found));
+                "edit",
+                true,
+                new PathState.FileWithUnknownContent(NEW_FILE),
+                found -> predictEdit(action, edit, found));
     }
 
-    private PathPrediction predictEdit(PathAction.EditFile action, Resolved found) {
+    private PathPrediction predictEdit(PathAction action, PathAction.Edit edit, Resolved found) {
         if (found.state() instanceof PathState.Directory) {
             return new Refusal("wrong-file-type", path + " is a directory", "add the file name to `path`");
         }
@@ -169,7 +210,7 @@ record PathPredictor(PredictedHostState host, String path) {
                 : Optional.of("").filter(_ -> found.state() instanceof PathState.AbsentPath);
         Optional<String> after;
         try {
-            after = before.flatMap(action.edit()::predictText);
+            after = before.flatMap(content -> predictText(edit, content));
         } catch (IllegalArgumentException e) {
             boolean isLimit =
                     e.getCause() instanceof LimitExceededException || e.getCause() instanceof StackOverflowError;
@@ -181,15 +222,20 @@ record PathPredictor(PredictedHostState host, String path) {
         boolean mayAffectOtherNames =
                 after.isEmpty() && host.files().listNamesOf(found.path()).size() > 1;
         return new PathPredictor(mayAffectOtherNames ? host.withStaleFiles() : host, found.path())
-                .predictWrite(
-                        action.writeOptions(),
-                        action.attributes(),
-                        after.map(Sha256::hashText),
-                        owner -> after.<PathState>map(text -> new PathState.TextFile(text, owner))
-                                .orElse(new PathState.FileWithUnknownContent(owner)));
+                .predictWrite(action.options(), action.attributes(), toFile(after));
     }
 
-    PathPrediction predictTreeAttributes(RequestedFileAttributes requested) {
+    /** Returns the edited text, or empty if it depends on a secret or is not valid UTF-8. */
+    private static Optional<String> predictText(PathAction.Edit edit, String content) {
+        return edit.edit()
+                .text()
+                .findPlainText()
+                .map(plain -> edit.apply(content.getBytes(StandardCharsets.UTF_8), plain))
+                .flatMap(bytes -> Optional.of(new String(bytes, StandardCharsets.UTF_8))
+                        .filter(decoded -> Arrays.equals(decoded.getBytes(StandardCharsets.UTF_8), bytes)));
+    }
+
+    private PathPrediction predictTreeAttributes(RequestedFileAttributes requested) {
         return resolve("set the owner and mode of", true, toDirectory(requested), found -> {
             var after = host;
             for (var name : listKnownPathsBelow(found.path())) {
@@ -209,7 +255,7 @@ record PathPredictor(PredictedHostState host, String path) {
     }
 
     /** Only the host reads the archive, so any path in the destination may change, including unit files. */
-    PathPrediction predictExtraction(PathAction.ExtractArchive extract) {
+    private PathPrediction predictExtraction(PathAction.Archive extract) {
         if (extract.creates()
                 .filter(other -> PathResolution.resolve(host, other, true) instanceof Resolved found
                         && found.state().findAttributes().isPresent())
@@ -223,8 +269,8 @@ record PathPredictor(PredictedHostState host, String path) {
                     "cannot extract an archive into " + path + ", because there is no such directory",
                     "create the directory in an earlier step, such as `file: {path: " + path + ", state: directory}`");
         }
-        var problem =
-                PathResolution.findReasonWhyNotFile(host, extract.source()).filter(_ -> !extract.hasStagedSource());
+        var problem = PathResolution.findReasonWhyNotFile(host, extract.source())
+                .filter(_ -> !PathAction.isStaged(extract.source()));
         if (problem.isPresent()) {
             return new Refusal(
                     "no-such-path",
@@ -256,7 +302,7 @@ record PathPredictor(PredictedHostState host, String path) {
                 .toList();
     }
 
-    PathPrediction predictLink(String target, boolean replacesFile) {
+    private PathPrediction predictLink(String target, boolean replacesFile) {
         var link = new PathState.SymbolicLink(target);
         return resolve("create the link", false, link, found -> {
             if (found.state().equals(link)) {
@@ -272,7 +318,7 @@ record PathPredictor(PredictedHostState host, String path) {
         });
     }
 
-    PathPrediction predictTouch(RequestedFileAttributes requested) {
+    private PathPrediction predictTouch(RequestedFileAttributes requested) {
         var empty = new PathState.TextFile("", requested.applyTo(NEW_FILE));
         return resolve("touch", true, empty, found -> {
             if (!(found.state() instanceof PathState.AbsentPath)) {
@@ -288,7 +334,7 @@ record PathPredictor(PredictedHostState host, String path) {
         });
     }
 
-    PathPrediction predictAttributes(RequestedFileAttributes requested, ExpectedPath expected) {
+    private PathPrediction predictAttributes(RequestedFileAttributes requested, ExpectedPath expected) {
         var target = PathResolution.resolve(host, path, true);
         if (target instanceof NotInspected(var guess)) {
             return new Change(guess, true, host.withStaleFiles());
@@ -315,7 +361,7 @@ record PathPredictor(PredictedHostState host, String path) {
         });
     }
 
-    PathPrediction predictDirectory(RequestedFileAttributes requested, boolean updatesExisting) {
+    private PathPrediction predictDirectory(RequestedFileAttributes requested, boolean updatesExisting) {
         boolean followsDanglingLink = updatesExisting && isLink();
         return switch (PathResolution.resolve(host, path, true)) {
             case NotInspected(var guess) -> assumeChange(guess, toDirectory(requested));
@@ -343,7 +389,7 @@ record PathPredictor(PredictedHostState host, String path) {
         };
     }
 
-    PathPrediction predictRemoval() {
+    private PathPrediction predictRemoval() {
         return switch (PathResolution.resolve(host, path, false)) {
             case NotInspected(var guess) -> assumeChange(guess, new PathState.AbsentPath());
             case Resolved(var found, var state)
@@ -448,7 +494,7 @@ record PathPredictor(PredictedHostState host, String path) {
     }
 
     private boolean isDirectory() {
-        return PathResolution.resolve(host, path, true) instanceof Resolved(var _, PathState.Directory _);
+        return PathResolution.isDirectory(host, path);
     }
 
     private Refusal refuseDirectoryAsDestination() {

@@ -1,6 +1,7 @@
 package dev.runbook.api.action;
 
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.PredictedHostState;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +22,11 @@ public non-sealed interface PluginAction extends Action {
     /** Applies the action to a simulated host, and returns the result that a real host would report. */
     ActionResult simulate(SimulatedHost host);
 
+    /** Returns whether the action needs free disk space. {@code prove} fails such an action on a full disk. */
+    default boolean requiresFreeDiskSpace() {
+        return false;
+    }
+
     /** Describes the running action for the live display, such as "draining web1". */
     default String describeProgress() {
         return "in progress: " + describe();
@@ -37,8 +43,14 @@ public non-sealed interface PluginAction extends Action {
     /** Returns the secrets of the action's shell call. A {@link Execution.ControllerTask} must override this method to use secrets. */
     @Override
     default Stream<String> streamSecretNames() {
-        return execution(new ActionId("no-run", 0)) instanceof ShellCall call
+        return execution(new ActionId("no-run", 0, "0")) instanceof ShellCall call
                 ? call.streamSecretNames()
                 : Stream.empty();
+    }
+
+    /** By default, later steps no longer rely on the predicted files if the action declares that it changes a path. */
+    @Override
+    default PredictedHostState applyToPredictedState(PredictedHostState before) {
+        return hasEffect(Effect.PathEffect.class) ? before.withStaleFiles() : before;
     }
 }

@@ -16,12 +16,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.nio.charset.StandardCharsets;
 
 /**
  * A regular expression with the meaning that Python's module {@code re} gives to a pattern of bytes. All searched and
  * returned strings have one character for each byte. A construct that Java would match differently is refused.
  */
-final class PythonPattern {
+public final class PythonPattern {
     private static final Pattern FLAGS = Pattern.compile("\\(\\?([aimsx]+)\\)");
     private static final Pattern COMMENT = Pattern.compile("\\(\\?#[^)\\\\]*\\)");
     private static final Pattern VERBOSE_SPACE = Pattern.compile("\\s+|#[^\n]*");
@@ -55,9 +56,9 @@ final class PythonPattern {
     private int groups;
 
     /** Translates a pattern, or throws a {@link TextParseException} that names the invalid or unsupported part. */
-    PythonPattern(String pattern) {
+    public PythonPattern(String pattern) {
         original = pattern;
-        source = ByteStrings.encode(pattern);
+        source = new String(pattern.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         token = FLAGS.matcher("");
         while (accept(FLAGS)) {
             flags += token.group(1);
@@ -76,12 +77,12 @@ final class PythonPattern {
         }
     }
 
-    boolean isMultiline() {
+    public boolean isMultiline() {
         return flags.contains("m");
     }
 
     /** Returns the first match, or throws an IllegalArgumentException if the search is too expensive. */
-    Optional<Matcher> search(String text) {
+    public Optional<Matcher> search(String text) {
         return guard(() -> {
             try {
                 return Optional.of(compiled.matcher(EvaluationGuard.addCheckpoints(text)))
@@ -96,7 +97,7 @@ final class PythonPattern {
     }
 
     /** Runs searches with this pattern within one limit for all of them. */
-    <T> T guard(Supplier<T> searches) {
+    public <T> T guard(Supplier<T> searches) {
         try {
             return new EvaluationGuard().run(searches);
         } catch (LimitExceededException e) {
@@ -107,12 +108,12 @@ final class PythonPattern {
         }
     }
 
-    boolean isFoundIn(String text) {
+    public boolean isFoundIn(String text) {
         return search(text).isPresent();
     }
 
     /** Replaces the escapes and group references in a template, like {@code Match.expand}. */
-    String expand(String template, IntFunction<String> captures) {
+    public String expand(String template, IntFunction<String> captures) {
         return TEMPLATE_ESCAPE
                 .matcher(template)
                 .replaceAll(escape -> Matcher.quoteReplacement(expandEscape(escape, captures)));

@@ -43,9 +43,4 @@ public record RebootHost(String host, List<String> command, Duration deadline) i
     public boolean hasEffectToUndo() {
         return false;
     }
-
-    @Override
-    public boolean requiresFreeDiskSpace() {
-        return true;
-    }
 }

@@ -4,6 +4,9 @@ import java.util.List;
 
 /** Describes how an action is undone during a rollback. */
 public sealed interface RollbackStrategy {
+    /** The strategy of an action that leaves nothing to undo. */
+    RollbackStrategy NONE = new NoOpRollback();
+
     /** Undoes an action by executing a list of idempotent undo actions in order. */
     record CompensatingActions(List<Action> actions) implements RollbackStrategy {
         public CompensatingActions {
@@ -11,7 +14,8 @@ public sealed interface RollbackStrategy {
         }
     }
 
-    record NoOpRollback(String reason) implements RollbackStrategy {}
+    /** See {@link #NONE}. */
+    record NoOpRollback() implements RollbackStrategy {}
 
     /**
      * Indicates that a rollback leaves the action's change in place and reports the change to the user.

@@ -65,6 +65,17 @@ public record RunCommandAction(
     }
 
     @Override
+    public List<Effect> effects() {
+        var run = new Effect.RunsCommand(
+                isRepeatable(), options.flatMap(CommandOptions::resultName).isPresent());
+        return options.flatMap(CommandOptions::retry)
+                        .flatMap(CommandOptions.RetryPolicy::until)
+                        .isPresent()
+                ? List.of(run, new Effect.ReadsCommandResults())
+                : List.of(run);
+    }
+
+    @Override
     public String describe() {
         return description.orElseGet(() -> "run `" + CommandText.formatCommandLine(argv) + "`");
     }
@@ -101,7 +112,7 @@ public record RunCommandAction(
     @Override
     public RollbackStrategy rollbackStrategy() {
         return switch (effect) {
-            case CommandSideEffect.NoSideEffect() -> new RollbackStrategy.NoOpRollback("the command is read-only");
+            case CommandSideEffect.NoSideEffect() -> RollbackStrategy.NONE;
             case CommandSideEffect.ReversibleSideEffect(var undoCommand) ->
                 // The undo command changes the host, so it needs the host lock like any other mutating action.
                 RollbackStrategy.ofActions(new RunCommandAction(

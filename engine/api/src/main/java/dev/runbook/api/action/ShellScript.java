@@ -27,7 +27,7 @@ import java.util.List;
  *       that the function must use from then on. It refuses a symbolic link that another user has planted.
  *   <li>{@code rb_mark_changed} turns every later refusal of the action into a failure, so that its undo action runs.
  *   <li>{@code $rb_run} is the run's private directory on the host. Before it changes anything, an action records
- *       there what its undo action needs, in a file whose name starts with the plugin's name. A repeated attempt
+ *       there what its undo action needs, under the name {@link ActionId#record}. A repeated attempt
  *       must keep an existing record.
  * </ul>
  *

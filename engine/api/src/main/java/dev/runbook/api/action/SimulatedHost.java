@@ -34,10 +34,10 @@ public interface SimulatedHost {
     Map<String, String> state();
 
     /**
-     * Returns the modifiable records of the current run, which correspond to files in {@code $rb_run} on a real host.
-     * An action can record here what its undo action needs. The records are not compared after a rollback.
+     * Returns the modifiable record that the current action shares with its undo actions, as {@link ActionId#record} does
+     * on a real host. Records are not compared after a rollback.
      */
-    Map<String, String> runRecords();
+    Map<String, String> record();
 
     /** Tells the user about something that could not be simulated, and what was assumed instead. */
     void recordAssumption(String sentence);

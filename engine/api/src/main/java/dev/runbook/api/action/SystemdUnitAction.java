@@ -100,7 +100,7 @@ public sealed interface SystemdUnitAction extends Action {
         public RollbackStrategy rollbackStrategy() {
             return direction.appliesToRollback()
                     ? RollbackStrategy.ofActions(new RestartUnit(unit, ActionExecutionPhase.FORWARD))
-                    : new RollbackStrategy.NoOpRollback("the systemd unit keeps running, so there is nothing to undo");
+                    : RollbackStrategy.NONE;
         }
 
         @Override
@@ -126,7 +126,7 @@ public sealed interface SystemdUnitAction extends Action {
         public RollbackStrategy rollbackStrategy() {
             return direction.appliesToRollback()
                     ? RollbackStrategy.ofActions(new ReloadUnits(ActionExecutionPhase.FORWARD))
-                    : new RollbackStrategy.NoOpRollback("the unit files did not change");
+                    : RollbackStrategy.NONE;
         }
     }
 
@@ -222,6 +222,11 @@ public sealed interface SystemdUnitAction extends Action {
     @StoredName("unit.record-state")
     record RecordUnitState(String unit) implements SystemdUnitAction {
         @Override
+        public List<Effect> effects() {
+            return List.of(new Effect.RecordsState());
+        }
+
+        @Override
         public String describe() {
             return "record the state of " + unit + " for a rollback";
         }
@@ -229,11 +234,6 @@ public sealed interface SystemdUnitAction extends Action {
         @Override
         public boolean changesHostState() {
             return false;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the record does not change the unit");
         }
     }
 
@@ -257,11 +257,6 @@ public sealed interface SystemdUnitAction extends Action {
         @Override
         public Duration deadline() {
             return timeout.multipliedBy(2).plusMinutes(1);
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the action is part of a rollback");
         }
     }
 }

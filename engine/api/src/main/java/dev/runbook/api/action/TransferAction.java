@@ -10,13 +10,13 @@ import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.StoredName;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A data transfer to or from a host. */
@@ -76,7 +76,12 @@ public sealed interface TransferAction extends Action {
 
         @Override
         public List<Effect> effects() {
-            return needsLocalSourceFile() ? List.of(new Effect.ReadsControllerFile(source, size, sha256)) : List.of();
+            var effects = new ArrayList<Effect>(List.of(new Effect.ReceivesFile(path, Optional.empty())));
+            stored.ifPresent(_ -> effects.add(new Effect.UsesControllerCredentials()));
+            if (needsLocalSourceFile()) {
+                effects.add(new Effect.ReadsControllerFile(source, size, sha256));
+            }
+            return effects;
         }
 
         @Override
@@ -93,11 +98,6 @@ public sealed interface TransferAction extends Action {
         }
 
         @Override
-        public boolean requiresFreeDiskSpace() {
-            return true;
-        }
-
-        @Override
         public RollbackStrategy rollbackStrategy() {
             return RollbackStrategy.ofActions(new FileAction.RemoveUploadedFile(path));
         }
@@ -105,12 +105,6 @@ public sealed interface TransferAction extends Action {
         @Override
         public PredictedHostState applyToPredictedState(PredictedHostState before) {
             return before.withPath(path, new PathState.FileWithUnknownContent(attributes));
-        }
-
-        @Override
-        public SendFile remapLocalPaths(UnaryOperator<Path> paths, Map<String, Path> files) {
-            return new SendFile(
-                    files.getOrDefault(sha256, paths.apply(source)), path, size, sha256, attributes, stored, sharedAt);
         }
     }
 
@@ -125,16 +119,6 @@ public sealed interface TransferAction extends Action {
         @Override
         public boolean changesHostState() {
             return false;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the action is read-only");
-        }
-
-        @Override
-        public FetchFile remapLocalPaths(UnaryOperator<Path> paths, Map<String, Path> files) {
-            return new FetchFile(path, paths.apply(target), deadline);
         }
     }
 
@@ -181,11 +165,6 @@ public sealed interface TransferAction extends Action {
         }
 
         @Override
-        public boolean requiresFreeDiskSpace() {
-            return true;
-        }
-
-        @Override
         public RollbackStrategy rollbackStrategy() {
             return RollbackStrategy.ofActions(new FileAction.RemoveUploadedFile(path));
         }
@@ -200,13 +179,13 @@ public sealed interface TransferAction extends Action {
     @StoredName("transfer.relay")
     record RelayFile(String sourceHost, String source, String path, Duration deadline) implements TransferAction {
         @Override
-        public String describe() {
-            return "transfer " + source + " from " + sourceHost + " as a secret";
+        public List<Effect> effects() {
+            return List.of(new Effect.ReceivesFile(path, Optional.of(sourceHost)));
         }
 
         @Override
-        public boolean requiresFreeDiskSpace() {
-            return true;
+        public String describe() {
+            return "transfer " + source + " from " + sourceHost + " as a secret";
         }
 
         @Override

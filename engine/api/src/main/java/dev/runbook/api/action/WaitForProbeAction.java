@@ -2,6 +2,7 @@ package dev.runbook.api.action;
 
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -13,6 +14,11 @@ import java.util.stream.Stream;
 public record WaitForProbeAction(Probe probe, Duration deadline, ActionExecutionPhase direction) implements Action {
     /** The minimum timeout for a wait during a rollback. It overrides a step's shorter {@code timeout}. */
     private static final Duration MIN_ROLLBACK_DEADLINE = Duration.ofMinutes(2);
+
+    @Override
+    public List<Effect> effects() {
+        return List.of(new Effect.WaitsFor(probe));
+    }
 
     @Override
     public String describe() {
@@ -45,7 +51,7 @@ public record WaitForProbeAction(Probe probe, Duration deadline, ActionExecution
         return direction.appliesToRollback()
                 ? RollbackStrategy.ofActions(
                         new WaitForProbeAction(probe, computeRollbackDeadline(), ActionExecutionPhase.FORWARD))
-                : new RollbackStrategy.NoOpRollback("no rollback is needed, because waiting does not change the host");
+                : RollbackStrategy.NONE;
     }
 
     /**

@@ -6,12 +6,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The conditions under which a {@link PathAction} writes a file.
+ * The conditions under which a {@link PathAction} writes a file. The methods of that action set and explain them.
  *
- * @param keepsExisting whether an existing path is left as it is, including its owner and mode
+ * @param permanentChange the sentence with which a rollback reports that it keeps the change
  */
-public record WriteOptions(boolean keepsExisting, Optional<Validator> validator) {
-    public static final WriteOptions NONE = new WriteOptions(false, Optional.empty());
+public record WriteOptions(
+        boolean keepsExisting,
+        Optional<Validator> validator,
+        Optional<String> expectedSha256,
+        Optional<String> workPath,
+        Optional<String> permanentChange) {
+    public static final WriteOptions NONE =
+            new WriteOptions(false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** The value of {@code expectedSha256} for a file that must not exist. */
+    public static final String MISSING = "missing";
 
     /**
      * A command that must accept new content before it replaces the file.
@@ -24,15 +33,17 @@ public record WriteOptions(boolean keepsExisting, Optional<Validator> validator)
         }
     }
 
+    /** Returns the second name that a replaced file gets in a working directory. */
+    public Optional<String> findRetainedPath() {
+        return workPath.map(path -> path + ".before");
+    }
+
     /** Returns a suffix for the description of an action, which may be empty. */
     String describe() {
         return (keepsExisting ? ", unless it exists" : "")
                 + validator
                         .map(check -> ", validated by `" + CommandText.formatCommandLine(check.argv()) + "`")
-                        .orElse("");
-    }
-
-    Duration extend(Duration deadline) {
-        return deadline.plus(validator.map(Validator::timeout).orElse(Duration.ZERO));
+                        .orElse("")
+                + (permanentChange.isPresent() ? " (not undone by a rollback)" : "");
     }
 }

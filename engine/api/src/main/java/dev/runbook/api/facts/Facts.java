@@ -118,10 +118,7 @@ public record Facts(
             }
         }
         var state = new PredictedHostState(
-                states,
-                new TreeMap<>(),
-                false,
-                new PredictedFileDetails(hardLinks, mounts, Set.of(), 0, Set.of(), false));
+                states, new TreeMap<>(), false, new PredictedFileDetails(hardLinks, mounts, Set.of(), Set.of(), false));
         for (var facts : pluginFacts) {
             state = facts.addToInitialState(host, state);
         }

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /** The result of resolving a path in the predicted state of a host, as the kernel would resolve it. */
 public sealed interface PathResolution {
@@ -121,5 +122,18 @@ public sealed interface PathResolution {
             case Unresolvable(var reason) -> Optional.of(reason);
             case Resolved _, NotInspected _ -> Optional.empty();
         };
+    }
+
+    /**
+     * Returns a path without repeated slashes, a trailing slash and {@code .}. The name {@code ..} stays, because its
+     * meaning depends on the symbolic links before it.
+     */
+    static String tidy(String path) {
+        return splitNames(path).stream().filter(name -> !name.equals(".")).collect(Collectors.joining("/", "/", ""));
+    }
+
+    /** Returns whether a path is known to lead to a directory. */
+    static boolean isDirectory(PredictedHostState host, String path) {
+        return resolve(host, path, true) instanceof Resolved(var _, PathState.Directory _);
     }
 }

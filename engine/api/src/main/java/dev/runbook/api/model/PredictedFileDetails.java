@@ -11,19 +11,17 @@ import java.util.Set;
  * @param hardLinks the ID of the inode, for each file that has more than one name
  * @param mounts a mount point at or below the directory, for each directory that contains one
  * @param guessedAttributes the paths whose owner or mode only the host knows, for example because of a default ACL
- * @param changeCount the number of changes that the copy, template and file steps have planned so far
- * @param changedPaths the resolved paths at or below which those changes apply
+ * @param changedPaths the resolved paths at or below which the planned {@code PathAction}s apply
  * @param isStale whether an earlier action may have changed paths in ways that the plan cannot predict
  */
 public record PredictedFileDetails(
         Map<String, String> hardLinks,
         Map<String, String> mounts,
         Set<String> guessedAttributes,
-        int changeCount,
         Set<String> changedPaths,
         boolean isStale) {
     public static final PredictedFileDetails NONE =
-            new PredictedFileDetails(Map.of(), Map.of(), Set.of(), 0, Set.of(), false);
+            new PredictedFileDetails(Map.of(), Map.of(), Set.of(), Set.of(), false);
 
     public PredictedFileDetails {
         hardLinks = Map.copyOf(hardLinks);
@@ -33,24 +31,20 @@ public record PredictedFileDetails(
     }
 
     public PredictedFileDetails asStale() {
-        return new PredictedFileDetails(hardLinks, mounts, guessedAttributes, changeCount, changedPaths, true);
-    }
-
-    public PredictedFileDetails withChangeCount(int count) {
-        return new PredictedFileDetails(hardLinks, mounts, guessedAttributes, count, changedPaths, isStale);
+        return new PredictedFileDetails(hardLinks, mounts, guessedAttributes, changedPaths, true);
     }
 
     public PredictedFileDetails withChangedPath(String path) {
         var changed = new HashSet<>(changedPaths);
         changed.add(path);
-        return new PredictedFileDetails(hardLinks, mounts, guessedAttributes, changeCount, changed, isStale);
+        return new PredictedFileDetails(hardLinks, mounts, guessedAttributes, changed, isStale);
     }
 
     /** Returns the details after a path and everything below it have been removed or replaced. */
     public PredictedFileDetails withoutTree(String path) {
         var links = new HashMap<>(hardLinks);
         links.keySet().removeIf(other -> other.equals(path) || other.startsWith(path + "/"));
-        return new PredictedFileDetails(links, mounts, guessedAttributes, changeCount, changedPaths, isStale);
+        return new PredictedFileDetails(links, mounts, guessedAttributes, changedPaths, isStale);
     }
 
     public PredictedFileDetails withGuessedAttributes(String path, boolean isGuessed) {
@@ -60,7 +54,7 @@ public record PredictedFileDetails(
         } else {
             guessed.remove(path);
         }
-        return new PredictedFileDetails(hardLinks, mounts, guessed, changeCount, changedPaths, isStale);
+        return new PredictedFileDetails(hardLinks, mounts, guessed, changedPaths, isStale);
     }
 
     /** Returns the known names of a file, including the given path. */

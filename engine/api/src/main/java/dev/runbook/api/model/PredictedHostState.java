@@ -70,6 +70,11 @@ public record PredictedHostState(
         return !hasUntrackedChanges && !files.isStale();
     }
 
+    /** Returns whether no earlier step changes any file, so that the results of queries still hold. */
+    public boolean hasInitialFiles() {
+        return hasReliableFiles() && files.changedPaths().isEmpty();
+    }
+
     public PredictedHostState withStaleFiles() {
         return files.isStale() ? this : withFileDetails(files.asStale());
     }

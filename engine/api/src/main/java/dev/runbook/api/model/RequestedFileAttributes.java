@@ -133,4 +133,15 @@ public record RequestedFileAttributes(
                         .flatMap(Optional::stream)
                         .collect(Collectors.joining(", ", " (", ")"));
     }
+
+    /** Returns a request for exactly the given mode, owner and group. */
+    public static RequestedFileAttributes of(PathAttributes attributes) {
+        return new RequestedFileAttributes(
+                Optional.of(attributes.mode()), Optional.of(attributes.uid()), Optional.of(attributes.gid()));
+    }
+
+    /** Returns whether a new file may be readable by everyone, because the mode does not rule that out. */
+    public boolean mayBeWorldReadable() {
+        return applyTo(new PathAttributes("0644", 0, 0)).isWorldReadable();
+    }
 }

@@ -30,7 +30,7 @@ public interface Plugin {
     List<StepType<?>> steps();
 
     /**
-     * Returns the plugin's actions and probes, so that journals and saved plans can be read. Each class is a record
+     * Returns the plugin's actions, probes and edits, so that journals and saved plans can be read. Each class is a record
      * with a {@link dev.runbook.api.model.StoredName}, or a sealed interface of such records.
      */
     default List<Class<?>> storedTypes() {

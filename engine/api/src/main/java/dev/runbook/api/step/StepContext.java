@@ -17,8 +17,7 @@ import java.util.Set;
  * The input for planning a step on one host, including the predicted state of the host after the earlier steps have
  * run.
  *
- * @param stepIndex a number that no other step of the run has on this host. An action and its undo action can use it to
- *     name the record that they share.
+ * @param stepIndex a number that no other step of the run has on this host
  * @param stepHosts the hosts that this step runs on, in inventory order
  * @param facts the facts, including the changes to the plugins' facts that the earlier steps are predicted to make
  */

@@ -3,6 +3,7 @@ package dev.runbook.formats.json;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.PluginProbe;
+import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.api.model.StoredNames;
 import java.util.Arrays;
@@ -51,7 +52,7 @@ final class StoredNameIntrospector extends JacksonAnnotationIntrospector {
     /** Another version of a plugin may have renamed a field, which must not be read as null or zero. */
     @Override
     public @Nullable Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
-        boolean isOfPlugin = Stream.of(PluginAction.class, PluginProbe.class)
+        boolean isOfPlugin = Stream.of(PluginAction.class, PluginProbe.class, TextEdit.class)
                 .anyMatch(type -> type.isAssignableFrom(member.getDeclaringClass()));
         return (isOfPlugin && !member.getRawType().getName().startsWith(Optional.class.getName()))
                 ? Boolean.TRUE
@@ -60,7 +61,8 @@ final class StoredNameIntrospector extends JacksonAnnotationIntrospector {
 
     /** Returns whether a type belongs to a hierarchy whose records have stored names. */
     private static boolean hasKind(Class<?> type) {
-        return StoredNames.listImplementations(type).stream()
+        return type.isAnnotationPresent(StoredName.class)
+                || StoredNames.listImplementations(type).stream()
                         .anyMatch(each -> each.isAnnotationPresent(StoredName.class))
                 || Arrays.stream(type.getInterfaces()).anyMatch(StoredNameIntrospector::hasKind);
     }

@@ -1,6 +1,6 @@
 package dev.runbook.reports.html;
 
-import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.reports.ActionRecord;
 import dev.runbook.reports.ActionState;
 import dev.runbook.reports.RunHistory;
@@ -48,8 +48,7 @@ record FileDiffView(String path, List<String> hosts, List<DiffLine> lines, Optio
             return Optional.empty();
         }
         return history.getActionRecordsByHost(edit.step()).getOrDefault(edit.host(), List.of()).stream()
-                .filter(record -> record.action() instanceof FileAction.ReplaceFile replace
-                        && replace.path().equals(edit.path()))
+                .filter(record -> record.action().effects().contains(new Effect.ChangesPath(edit.path())))
                 .map(ActionRecord::state)
                 .findFirst();
     }

@@ -1,7 +1,9 @@
 package dev.runbook.reports.html;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.reports.ActionRecord;
 import dev.runbook.reports.ActionState;
 import dev.runbook.reports.ReportExtension;
@@ -56,8 +58,8 @@ final class RetainedArtifacts {
 
     private Stream<Artifact> findArtifactsInDirectory(String directory, String host) {
         var written = streamActionRecords(host)
-                .flatMap(record ->
-                        record.action() instanceof FileAction.CreateFile file ? Stream.of(file.path()) : Stream.empty())
+                .flatMap(record -> record.action().streamEffects(Effect.CreatesFile.class))
+                .map(Effect.CreatesFile::path)
                 .toList();
         var originals = streamActionRecords(host)
                 .flatMap(record -> findRetainedOriginalFile(record, directory, written).stream())
@@ -102,9 +104,13 @@ final class RetainedArtifacts {
         return switch (action) {
             case FileAction.MovePath move
             when move.to().startsWith(directoryPrefix) && !move.from().startsWith(directoryPrefix) -> Optional.of(move);
-            case FileAction.ReplaceFile edit
-            when edit.kept().startsWith(directoryPrefix) ->
-                Optional.of(new FileAction.MovePath(edit.path(), edit.kept()));
+            // An installed file may have had no predecessor.
+            case PathAction edit
+            when !(edit.goal() instanceof PathAction.WorkFile) ->
+                edit.options()
+                        .findRetainedPath()
+                        .filter(path -> path.startsWith(directoryPrefix))
+                        .map(path -> new FileAction.MovePath(edit.path(), path));
             default -> Optional.empty();
         };
     }

@@ -168,7 +168,7 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
     public synchronized void onActionStart(int step, String host, int index, Action action) {
         nonStepOperation = Optional.empty();
         var position = new ProgressMessage.ActionPosition(step, index, rollingBack);
-        var deadline = Optional.of(action.deadline()).filter(_ -> action.waitsForExternalSystem());
+        var deadline = Optional.of(action.deadline()).filter(_ -> !action.changesOnlyPaths());
         var now = new ActiveOperation(
                 Optional.of(host),
                 Optional.of(position),

@@ -79,4 +79,9 @@ public final class ActionSequenceNumbers {
     static long computeUndoSequenceNumber(int step, int number) {
         return FIRST_UNDO + step * PER_STEP + number;
     }
+
+    /** Returns the name of the record that an action shares with its undo actions. Both arguments are zero-based. */
+    static String nameRecord(int step, int index) {
+        return (step + 1) + "." + (index + 1);
+    }
 }

@@ -2,7 +2,7 @@ package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.model.BackupStoreFile;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * @param runDirectory the directory in which the run may save downloaded databases
  * @param isHarmlessUpload tests whether an upload can send only the content that the plan names by its checksum
  */
-public record ControllerAccessFinder(Path runDirectory, Predicate<TransferAction.SendFile> isHarmlessUpload) {
+public record ControllerAccessFinder(Path runDirectory, Predicate<Effect.ReadsControllerFile> isHarmlessUpload) {
     public boolean usesController(Action action) {
         return refersToController(action);
     }
@@ -28,10 +28,13 @@ public record ControllerAccessFinder(Path runDirectory, Predicate<TransferAction
     private boolean refersToController(Object value) {
         return switch (value) {
             case BackupStoreFile _ -> true;
-            case TransferAction.SendFile send -> send.stored().isPresent() || !isHarmlessUpload.test(send);
+            case Action action when action.hasEffect(Effect.UsesControllerCredentials.class) -> true;
+            // Only the engine's own upload is known to verify the checksum and to do nothing else with the file.
             case Action action
-            when action.hasEffect(Effect.UsesControllerCredentials.class)
-                    || action.hasEffect(Effect.ReadsControllerFile.class) -> true;
+            when action.hasEffect(Effect.ReadsControllerFile.class) ->
+                action instanceof PluginAction
+                        || !action.streamEffects(Effect.ReadsControllerFile.class)
+                                .allMatch(isHarmlessUpload);
             // The run's directory also holds its journal, which a download must not replace.
             case Path path ->
                 !(runDirectory.equals(path.getParent()) && path.toString().endsWith(".db"));
@@ -45,13 +48,7 @@ public record ControllerAccessFinder(Path runDirectory, Predicate<TransferAction
     }
 
     private boolean hasComponentThatRefersToController(Record record) {
-        return Arrays.stream(record.getClass().getRecordComponents()).anyMatch(component -> {
-            try {
-                return refersToController(
-                        Optional.ofNullable(component.getAccessor().invoke(record)));
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("cannot read " + component + " of " + record.getClass(), e);
-            }
-        });
+        return Arrays.stream(record.getClass().getRecordComponents())
+                .anyMatch(component -> refersToController(LocalPathRewriter.read(record, component)));
     }
 }

@@ -1,9 +1,8 @@
 package dev.runbook.runtime.execute;
 
-import dev.runbook.api.action.DeferredRestartAction;
-import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.action.SystemdUnitAction;
-import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.RunState.ActionStatus;
 import dev.runbook.runtime.journal.StepState;
@@ -11,6 +10,7 @@ import dev.runbook.runtime.plan.RollbackRestartScheduler;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,10 +28,10 @@ final class DeferredRestartSelector {
         var steps = new TreeMap<>(recorded);
         recorded.forEach((number, step) -> step.actions()
                 .forEach((host, actions) -> IntStream.range(0, actions.size())
-                        .filter(index -> actions.get(index) instanceof DeferredRestartAction)
+                        .filter(index -> findRestartStep(actions.get(index)).isPresent())
                         .boxed()
                         .collect(Collectors.groupingBy(
-                                index -> ((DeferredRestartAction) actions.get(index)).restartStep()))
+                                index -> findRestartStep(actions.get(index)).orElseThrow()))
                         .forEach((restartNumber, indexes) -> {
                             var restart = recorded.get(restartNumber);
                             // An unfinished restart is repeated from its beginning, because the host may have been
@@ -57,10 +57,17 @@ final class DeferredRestartSelector {
     static boolean repairsFailedRestart(RunState state, StepState step, String host) {
         var actions = step.actionsOn(host);
         return IntStream.range(0, actions.size())
-                .anyMatch(index -> actions.get(index) instanceof DeferredRestartAction deferred
-                        && step.status(host, index) == ActionStatus.DONE
-                        && hasFailed(
-                                Objects.requireNonNull(state.undoableSteps().get(deferred.restartStep())), host));
+                .filter(index -> step.status(host, index) == ActionStatus.DONE)
+                .mapToObj(index -> findRestartStep(actions.get(index)))
+                .flatMap(Optional::stream)
+                .anyMatch(restart ->
+                        hasFailed(Objects.requireNonNull(state.undoableSteps().get(restart)), host));
+    }
+
+    private static Optional<Integer> findRestartStep(Action action) {
+        return action.streamEffects(Effect.RepeatsRestart.class)
+                .map(Effect.RepeatsRestart::step)
+                .findFirst();
     }
 
     /** An undo replaces the status of a failed action, so a resumed rollback knows it by the actions that never followed. */
@@ -95,10 +102,8 @@ final class DeferredRestartSelector {
         boolean isComplete = last == ActionStatus.DONE || last == ActionStatus.ALREADY_DONE;
         return IntStream.range(0, actions.size())
                 .filter(index -> isRestartOnly
-                        ? actions.get(index) instanceof SystemdUnitAction.StartUnit
-                                || (actions.get(index) instanceof RunCommandAction command
-                                        && command.changesHostState())
-                        : !isComplete && actions.get(index) instanceof WaitForProbeAction)
+                        ? stopsServiceOrRunsCommandInRollback(actions.get(index))
+                        : !isComplete && actions.get(index).hasEffect(Effect.WaitsFor.class))
                 .boxed()
                 .toList();
     }
@@ -109,5 +114,13 @@ final class DeferredRestartSelector {
             changed = changed.withStatus(host, index, status);
         }
         return changed;
+    }
+
+    private static boolean stopsServiceOrRunsCommandInRollback(Action action) {
+        return action.hasEffect(Effect.RunsCommand.class)
+                ? action.changesHostState()
+                : action.hasEffect(Effect.StartsService.class)
+                        && action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var undos)
+                        && undos.stream().anyMatch(undo -> undo.hasEffect(Effect.StopsService.class));
     }
 }

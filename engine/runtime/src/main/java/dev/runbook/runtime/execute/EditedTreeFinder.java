@@ -4,7 +4,6 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.runtime.execute.RecentChangeQuery.Changes;
@@ -106,8 +105,11 @@ record EditedTreeFinder(Node node, String run, Duration timeout) {
     private Optional<List<String>> listMembers(String source, List<RemainingAction> earlier)
             throws NodeUnreachableException {
         for (var each : earlier.reversed()) {
-            if (each.action() instanceof TransferAction.SendFile send
-                    && send.path().equals(source)) {
+            var upload = each.action()
+                    .streamEffects(Effect.ReadsControllerFile.class)
+                    .findFirst();
+            if (upload.isPresent()
+                    && each.action().effects().contains(new Effect.ReceivesFile(source, Optional.empty()))) {
                 try (var controller = new RemoteShellNode(
                         "localhost",
                         "the current user",
@@ -115,7 +117,7 @@ record EditedTreeFinder(Node node, String run, Duration timeout) {
                         LocalTransport::inRootDirectory,
                         ShellSettings.defaults())) {
                     return listMembers(
-                            controller, send.source().toAbsolutePath().toString());
+                            controller, upload.get().source().toAbsolutePath().toString());
                 }
             }
             if (each.action()

@@ -6,10 +6,13 @@ import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.RunState.ActionStatus;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -69,8 +72,43 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
         return changed;
     }
 
+    /** Rewrites each component of the type {@link Path}, which by convention is a path on the controller. */
     private Action rewriteLocalPaths(Action action) {
-        return action.remapLocalPaths(this::toLocalPath, files);
+        var components = action.getClass().getRecordComponents();
+        var types = Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+        if (!Arrays.asList(types).contains(Path.class)) {
+            return action;
+        }
+        var values = Arrays.stream(components)
+                .map(component -> read((Record) action, component))
+                .map(value ->
+                        value instanceof Path path ? findFile(action, path).orElseGet(() -> toLocalPath(path)) : value)
+                .toArray();
+        try {
+            var constructor = action.getClass().getDeclaredConstructor(types);
+            constructor.setAccessible(true);
+            return constructor.newInstance(values);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot copy " + action.getClass(), e);
+        }
+    }
+
+    private Optional<Path> findFile(Action action, Path source) {
+        return action.streamEffects(Effect.ReadsControllerFile.class)
+                .filter(read -> read.source().equals(source))
+                .findFirst()
+                .map(read -> files.get(read.sha256()));
+    }
+
+    /** Returns a component of a record, which a plugin need not have made public. */
+    static Object read(Record record, RecordComponent component) {
+        try {
+            var accessor = component.getAccessor();
+            accessor.setAccessible(true);
+            return accessor.invoke(record);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read " + component + " of " + record.getClass(), e);
+        }
     }
 
     private Path toLocalPath(Path path) {

@@ -1,8 +1,7 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunEvent.StopCause;
@@ -108,8 +107,7 @@ final class NodeJournalReconciler {
 
     /** Returns whether a file may have been partially uploaded. A host only records completed uploads. */
     private static boolean isPossiblyPartialUpload(Action action, ActionStatus status) {
-        return (action instanceof TransferAction.SendFile || action instanceof TransferAction.RelayFile)
-                && status == ActionStatus.NOT_STARTED;
+        return action.hasEffect(Effect.ReceivesFile.class) && status == ActionStatus.NOT_STARTED;
     }
 
     /**
@@ -200,7 +198,7 @@ final class NodeJournalReconciler {
     Optional<Long> findRunningCommand(String host, long number, Action action) {
         var journal = journals.get(host);
         return journal == null
-                        || !(action instanceof RunCommandAction)
+                        || !action.hasEffect(Effect.RunsCommand.class)
                         || journal.running().isEmpty()
                 ? Optional.empty()
                 : Optional.of(journal.running().getAsLong())

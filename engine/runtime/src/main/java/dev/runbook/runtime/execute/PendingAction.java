@@ -1,7 +1,7 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.runtime.journal.RunEvent;
@@ -48,7 +48,7 @@ record PendingAction(int step, int index, long number, Action action, boolean ma
             long baseNumber = ActionSequenceNumbers.computeActionSequenceNumber(number, actions, index);
             // A repeated command gets a new sequence number, because its previous result is stored under the old one.
             long newNumber = ActionSequenceNumbers.computeRerunSequenceNumber(
-                    baseNumber, !firstAttempt && action instanceof RunCommandAction ? epoch : attempt);
+                    baseNumber, !firstAttempt && action.hasEffect(Effect.RunsCommand.class) ? epoch : attempt);
             switch (step.status(host, index)) {
                 case DONE, ALREADY_DONE -> {}
                 case IN_DOUBT, FAILED -> {

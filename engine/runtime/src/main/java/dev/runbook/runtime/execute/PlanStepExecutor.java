@@ -1,10 +1,10 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
-import dev.runbook.api.action.SystemdUnitAction;
-import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.OperationFailure;
@@ -371,7 +371,7 @@ final class PlanStepExecutor {
     private List<PendingAction> skipHandler(String host, List<PendingAction> actions) {
         var remaining = new ArrayList<PendingAction>();
         for (var each : actions) {
-            if (each.action() instanceof SystemdUnitAction.RecordUnitState) {
+            if (each.action().hasEffect(Effect.RecordsState.class)) {
                 remaining.add(each);
             } else {
                 log.write(each.toActionEndedEvent(clock.instant(), host, ActionResult.UnchangedResult.NOT_NOTIFIED));
@@ -465,9 +465,12 @@ final class PlanStepExecutor {
      */
     private Optional<RunOutcome.UnresolvedAction> diagnoseEarlierFailure(String host, RunPlan.Step step) {
         for (var action : step.actionsOn(host)) {
-            if (action instanceof WaitForProbeAction await && await.probe().isUsefulForFailureDiagnosis()) {
+            var probe = action.streamEffects(Effect.WaitsFor.class)
+                    .map(Effect.WaitsFor::probe)
+                    .findFirst();
+            if (probe.filter(Probe::isUsefulForFailureDiagnosis).isPresent()) {
                 try {
-                    if (fleet.node(host).evaluateProbe(await.probe(), DIAGNOSIS_TIMEOUT)
+                    if (fleet.node(host).evaluateProbe(probe.get(), DIAGNOSIS_TIMEOUT)
                                     instanceof ProbeResult.ProbeFailure(var found, var permanent, var _)
                             && permanent) {
                         return Optional.of(new RunOutcome.UnresolvedAction(

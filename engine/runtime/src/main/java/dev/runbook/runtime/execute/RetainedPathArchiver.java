@@ -1,7 +1,5 @@
 package dev.runbook.runtime.execute;
 
-import dev.runbook.api.action.FileAction;
-import dev.runbook.api.action.PathAction;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.transport.ActionBatch;
@@ -10,10 +8,7 @@ import dev.runbook.transport.NodeSet;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Tidies up what the copy, template and file steps have retained for a rollback, once they can no longer be rolled back.
- * See {@link FileAction.ArchiveRetainedPaths}.
- */
+/** Tidies up what file changes have retained for a rollback, once they can no longer be rolled back. */
 final class RetainedPathArchiver {
     private RetainedPathArchiver() {}
 
@@ -25,7 +20,8 @@ final class RetainedPathArchiver {
      */
     static void archive(List<RunPlan.Step> steps, NodeSet fleet, NodeLockRequest claim, RunObserver observer) {
         var hosts = fleet.nodes().keySet().stream()
-                .filter(host -> !listChangeNumbers(steps, host).isEmpty())
+                .filter(host ->
+                        StepRollbackActions.findArchiveAction(steps, host).isPresent())
                 .toList();
         // The run is over, so it cannot be resumed after a brief failure here. The action is therefore tried twice.
         NodeSet.runInParallel(
@@ -45,7 +41,7 @@ final class RetainedPathArchiver {
         var lastActions = steps.getLast().actionsOn(host);
         long number = ActionSequenceNumbers.computeActionSequenceNumber(
                 steps.getLast().index(), lastActions, lastActions.size());
-        var archive = new FileAction.ArchiveRetainedPaths(listChangeNumbers(steps, host));
+        var archive = StepRollbackActions.findArchiveAction(steps, host).orElseThrow();
         return fleet
                 .node(host)
                 .execute(new ActionBatch(claim.run(), claim.epoch(), number, List.of(archive)), (_, _) -> {})
@@ -53,13 +49,5 @@ final class RetainedPathArchiver {
                 .stream()
                 .flatMap(result -> result.findFailure().stream())
                 .findFirst();
-    }
-
-    private static List<Integer> listChangeNumbers(List<RunPlan.Step> steps, String host) {
-        return steps.stream()
-                .flatMap(step -> step.actionsOn(host).stream())
-                .filter(PathAction.class::isInstance)
-                .map(action -> ((PathAction) action).number())
-                .toList();
     }
 }

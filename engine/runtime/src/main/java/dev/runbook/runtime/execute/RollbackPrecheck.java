@@ -1,8 +1,8 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
-import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.StepState;
 import dev.runbook.transport.NodeSet;
@@ -35,16 +35,15 @@ final class RollbackPrecheck {
     }
 
     private Optional<String> findRollbackBlocker(StepState step, String host) {
-        return StepRollbackActions.of(step, host).undos().stream()
-                .filter(StepRollbackActions.UndoAction::isPrecondition)
-                .flatMap(undo -> findPermanentFailure(host, (WaitForProbeAction) undo.action()).stream())
+        return StepRollbackActions.of(step, host).listPreconditions().stream()
+                .flatMap(probe -> findPermanentFailure(host, probe).stream())
                 .findFirst();
     }
 
-    private Optional<String> findPermanentFailure(String host, WaitForProbeAction precondition) {
+    private Optional<String> findPermanentFailure(String host, Probe precondition) {
         try {
             return fleet.nodes().containsKey(host)
-                            && fleet.node(host).evaluateProbe(precondition.probe(), PROBE_TIMEOUT)
+                            && fleet.node(host).evaluateProbe(precondition, PROBE_TIMEOUT)
                                     instanceof ProbeResult.ProbeFailure(var observed, var permanent, var _)
                             && permanent
                     ? Optional.of(observed)

@@ -4,7 +4,6 @@ import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
-import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.runtime.journal.RunEvent;
@@ -233,7 +232,8 @@ final class RollbackRunner {
         while (!remaining.isEmpty() && !isStopRequested()) {
             var next = remaining.stream()
                     .filter(host -> remaining.size() == 1
-                            || listPreconditions(step, host).stream().allMatch(probe -> isProbeSatisfied(host, probe)))
+                            || StepRollbackActions.of(step, host).listPreconditions().stream()
+                                    .allMatch(probe -> isProbeSatisfied(host, probe)))
                     .findFirst()
                     .orElse(remaining.getFirst());
             remaining.remove(next);
@@ -244,14 +244,6 @@ final class RollbackRunner {
 
     private static boolean restartsService(StepState step, String host) {
         return StepRollbackActions.of(step, host).undos().stream().anyMatch(StepRollbackActions.UndoAction::isRolling);
-    }
-
-    /** Returns the conditions that must hold before the step is undone on the host. */
-    private static List<Probe> listPreconditions(StepState step, String host) {
-        return StepRollbackActions.of(step, host).undos().stream()
-                .filter(StepRollbackActions.UndoAction::isPrecondition)
-                .map(undo -> ((WaitForProbeAction) undo.action()).probe())
-                .toList();
     }
 
     private boolean isStopRequested() {
@@ -372,11 +364,14 @@ final class RollbackRunner {
                         .map(number -> ActionSequenceNumbers.computeRerunSequenceNumber(
                                 number, log.state().attempt()))
                         .toList(),
+                undos.stream()
+                        .map(each -> ActionSequenceNumbers.nameRecord(step, each.index()))
+                        .toList(),
                 undos.stream().map(StepRollbackActions.UndoAction::action).toList());
     }
 
     /**
-     * Checks whether an undo action with a failed precondition had nothing to undo, and if so treats it as successful.
+     * Checks whether the refused undo of a move had nothing to undo, and if so treats it as successful.
      * There is nothing to undo if the original action never ran, or if another process undid it and crashed before
      * recording the result. The check uses a probe, because hosts report failed preconditions only as text.
      */
@@ -387,9 +382,8 @@ final class RollbackRunner {
                         && mayBeAlreadyUndone
                         && step.actionsOn(host)
                                 .get(index)
-                                .createProbeForNothingToUndo()
-                                .filter(probe -> isProbeSatisfied(host, probe))
-                                .isPresent()
+                                .streamEffects(Effect.MovesPath.class)
+                                .anyMatch(move -> isProbeSatisfied(host, new Probe.PathExistsProbe(move.path())))
                 ? new ActionResult.UnchangedResult(result.took())
                 : result;
     }

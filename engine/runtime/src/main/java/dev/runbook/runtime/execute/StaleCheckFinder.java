@@ -1,10 +1,7 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.action.FileAction;
-import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
@@ -44,7 +41,7 @@ final class StaleCheckFinder {
             }
             if (started != null && hasBegunChange(started)) {
                 // A step that edits a file which a running service depends on also has health checks.
-                if (!actions.stream().allMatch(each -> each instanceof FileAction || each.isTransfer())) {
+                if (!actions.stream().allMatch(each -> each.changesOnlyPaths() || each.isTransfer())) {
                     break;
                 }
                 hasChangedFiles = true;
@@ -53,7 +50,9 @@ final class StaleCheckFinder {
                     && (!hasChangedFiles || step.roles().contains(StepExecutionRole.VERIFIES_CLUSTER))
                     // A result that no earlier assertion reads is a measurement for later steps, and must not change.
                     && (hasAssertion || actions.stream().noneMatch(StaleCheckFinder::storesResult))) {
-                hasAssertion |= actions.stream().anyMatch(ControllerEvaluatedAction.class::isInstance);
+                hasAssertion |= actions.stream()
+                        .anyMatch(each -> each.hasEffect(Effect.ReadsCommandResults.class)
+                                && !each.hasEffect(Effect.RunsCommand.class));
                 stale.addFirst(step);
             }
         }
@@ -71,9 +70,11 @@ final class StaleCheckFinder {
         boolean hasRemainingChange =
                 actions.subList(next, actions.size()).stream().anyMatch(StaleCheckFinder::isChange);
         return IntStream.range(0, next)
-                .filter(index -> actions.get(index) instanceof WaitForProbeAction wait
-                        && wait.direction().appliesToNormalRun()
-                        && (!hasBegunChange
+                .filter(index -> actions.get(index).direction().appliesToNormalRun()
+                        && actions.get(index).isRepeatableCheck())
+                .filter(index -> actions.get(index)
+                        .streamEffects(Effect.WaitsFor.class)
+                        .anyMatch(wait -> !hasBegunChange
                                 || (hasRemainingChange && wait.probe().isRollbackPrecondition())))
                 .boxed()
                 .toList();
@@ -86,8 +87,7 @@ final class StaleCheckFinder {
     }
 
     private static boolean storesResult(Action action) {
-        return action instanceof RunCommandAction command
-                && command.options().flatMap(options -> options.resultName()).isPresent();
+        return action.streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::storesResult);
     }
 
     private static boolean hasBegunChange(StepState step) {

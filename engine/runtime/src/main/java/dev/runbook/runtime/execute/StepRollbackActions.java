@@ -1,18 +1,22 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.StepState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The undo actions that one step requires on one host according to the journal, in reverse order of execution.
@@ -35,7 +39,7 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
     record UndoAction(int index, int number, Action action, boolean isDeferredRestart) {
         /** Returns whether this action is a safety check that must pass before the other undo actions run. */
         boolean isPrecondition() {
-            return action instanceof WaitForProbeAction await && await.probe().isRollbackPrecondition();
+            return streamProbes(action).anyMatch(Probe::isRollbackPrecondition);
         }
 
         /**
@@ -56,12 +60,33 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
                     || action.hasEffect(Effect.RestartsService.class)
                     || (action instanceof SystemdUnitAction.RestoreUnitState restore
                             && !restore.activation().equals(UnitActivation.NONE))
-                    || (action instanceof WaitForProbeAction await
-                            && !await.probe().waitsForServiceToStop());
+                    || streamProbes(action).anyMatch(probe -> !probe.waitsForServiceToStop());
         }
     }
 
     record IrreversibleAction(Action action, String reason) {}
+
+    private static Stream<Probe> streamProbes(Action action) {
+        return action.streamEffects(Effect.WaitsFor.class).map(Effect.WaitsFor::probe);
+    }
+
+    /** Returns the conditions that must hold before the step is undone on the host. */
+    List<Probe> listPreconditions() {
+        return undos.stream()
+                .flatMap(undo -> streamProbes(undo.action()))
+                .filter(Probe::isRollbackPrecondition)
+                .toList();
+    }
+
+    /** Returns the action that tidies up what the path actions of the given steps have retained on a host, if they have any. */
+    static Optional<Action> findArchiveAction(List<RunPlan.Step> steps, String host) {
+        var records = steps.stream()
+                .flatMap(step -> IntStream.range(0, step.actionsOn(host).size())
+                        .filter(index -> step.actionsOn(host).get(index) instanceof PathAction)
+                        .mapToObj(index -> ActionSequenceNumbers.nameRecord(step.index(), index)))
+                .toList();
+        return records.isEmpty() ? Optional.empty() : Optional.of(new FileAction.ArchiveRetainedPaths(records));
+    }
 
     boolean hasAnythingToUndo() {
         return !undos.isEmpty() || irreversible.isPresent();
@@ -122,7 +147,7 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
             if (actions.get(index).rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var by)) {
                 for (var undo : by) {
                     undos.add(new UndoAction(
-                            index, undos.size(), undo, actions.get(index) instanceof DeferredRestartAction));
+                            index, undos.size(), undo, actions.get(index).hasEffect(Effect.RepeatsRestart.class)));
                 }
             }
         }
@@ -135,7 +160,7 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
             case UNDONE -> hasUnitFailedToStart(step, host, index);
             case DONE, FAILED, IN_DOUBT ->
                 step.actionsOn(host).get(index).hasEffectToUndo()
-                        || step.actionsOn(host).get(index) instanceof DeferredRestartAction
+                        || step.actionsOn(host).get(index).hasEffect(Effect.RepeatsRestart.class)
                         || hasLaterActionChangedHost(step, host, index);
         };
     }

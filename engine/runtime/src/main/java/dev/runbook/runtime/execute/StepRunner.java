@@ -124,6 +124,9 @@ final class StepRunner {
                 run,
                 epoch,
                 pending.stream().map(PendingAction::number).toList(),
+                pending.stream()
+                        .map(each -> ActionSequenceNumbers.nameRecord(each.step(), each.index()))
+                        .toList(),
                 pending.stream().map(PendingAction::action).toList());
     }
 

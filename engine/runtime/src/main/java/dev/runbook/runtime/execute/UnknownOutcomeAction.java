@@ -1,6 +1,7 @@
 package dev.runbook.runtime.execute;
 
-import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.RunState.ActionStatus;
 import dev.runbook.runtime.journal.StepState;
@@ -12,7 +13,7 @@ import java.util.List;
  *
  * @param index the command's index among the host's actions in the step
  */
-public record UnknownOutcomeAction(int step, String stepName, String host, int index, RunCommandAction program) {
+public record UnknownOutcomeAction(int step, String stepName, String host, int index, Action program) {
     /** The user's decision on whether a command with an unknown outcome completed on a host. */
     public record UserDecision(int step, String host, boolean done) {}
 
@@ -34,8 +35,8 @@ public record UnknownOutcomeAction(int step, String stepName, String host, int i
             NodeJournalReconciler nodeJournals) {
         var actions = step.actionsOn(host);
         for (int index = 0; index < actions.size(); index++) {
-            if (actions.get(index) instanceof RunCommandAction program
-                    && !program.isRepeatable()
+            var program = actions.get(index);
+            if (program.streamEffects(Effect.RunsCommand.class).anyMatch(run -> !run.isRepeatable())
                     && isUnresolved(step.status(host, index))
                     && nodeJournals
                             .findRunningCommand(

@@ -1,7 +1,5 @@
 package dev.runbook.runtime.journal;
 
-import dev.runbook.api.action.Action;
-import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -12,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -61,12 +58,7 @@ public final class JournalFile implements RunJournal, AutoCloseable {
     public static void warmUpSerializers() {
         Thread.ofPlatform().daemon().name("journal-start").start(() -> {
             var at = Instant.EPOCH;
-            var program = new RunCommandAction(
-                    List.of("true"),
-                    Optional.empty(),
-                    Duration.ZERO,
-                    new RunCommandAction.CommandSideEffect.ReversibleSideEffect(List.of()));
-            var actions = Map.of("", List.<Action>of(program));
+            var actions = Map.of("", List.of(WithheldAction.SAMPLE));
             var step = new RunPlan.Step(0, "", "", Set.of(), actions, false, true, Optional.empty(), Optional.empty());
             var call = new RunEvent.RunInvocation("", List.of(), Map.of(), "");
             var review = new RunEvent.PlanReview(List.of(new RunEvent.FileEdit(0, "", "", List.of())), List.of());

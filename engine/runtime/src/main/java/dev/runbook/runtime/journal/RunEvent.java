@@ -22,7 +22,7 @@ public sealed interface RunEvent {
      * The journal format that this version reads and writes. Increment it when a stored name is removed or changes its
      * meaning. In every format except 1, the first record has the number in its {@code format} field.
      */
-    int FORMAT = 3;
+    int FORMAT = 4;
 
     Instant at();
 

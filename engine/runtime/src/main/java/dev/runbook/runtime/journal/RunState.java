@@ -3,6 +3,7 @@ package dev.runbook.runtime.journal;
 import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.runtime.journal.RunEvent.StopCause;
+import dev.runbook.runtime.plan.HostPlan;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
@@ -129,7 +130,7 @@ public record RunState(
         }
         var actions = step.actionsOn(trigger.host());
         return IntStream.range(0, actions.size())
-                .filter(index -> actions.get(index).notifiesHandlers())
+                .filter(index -> HostPlan.notifiesHandlers(actions.get(index)))
                 .allMatch(index -> step.status(trigger.host(), index) == ActionStatus.ALREADY_DONE);
     }
 

@@ -8,12 +8,15 @@ import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -30,13 +33,19 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
     public enum Trait {
         CHANGES_HOST,
         NEEDS_UNDO,
-        NOTIFIES_HANDLERS,
         REPEATABLE_CHECK,
         TRANSFER,
         REBOOTS_HOST,
         IRREVERSIBLE,
         PERMANENT
     }
+
+    /** An action with the usual kinds of component, for warming up the serializers. */
+    static final Action SAMPLE = new RunCommandAction(
+            List.of("true"),
+            Optional.empty(),
+            Duration.ZERO,
+            new RunCommandAction.CommandSideEffect.ReversibleSideEffect(List.of()));
 
     private static final String DESCRIPTION = "an action that has not been read from its host";
 
@@ -53,7 +62,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
         Predicate<Trait> applies = trait -> switch (trait) {
             case CHANGES_HOST -> action.changesHostState();
             case NEEDS_UNDO -> action.hasEffectToUndo();
-            case NOTIFIES_HANDLERS -> action.notifiesHandlers();
+
             case REPEATABLE_CHECK -> action.isRepeatableCheck();
             case TRANSFER -> action.isTransfer();
             case REBOOTS_HOST -> action.hasEffect(Effect.RebootsHost.class);
@@ -86,7 +95,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
             return new RollbackStrategy.PermanentChange("the change of " + DESCRIPTION + " remains");
         }
         return undoActions == 0
-                ? new RollbackStrategy.NoOpRollback("the action needs no undo")
+                ? RollbackStrategy.NONE
                 : new RollbackStrategy.CompensatingActions(Collections.nCopies(
                         undoActions, new WithheldAction(ActionExecutionPhase.FORWARD, List.of(Trait.CHANGES_HOST), 0)));
     }
@@ -99,11 +108,6 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
     @Override
     public boolean hasEffectToUndo() {
         return traits.contains(Trait.NEEDS_UNDO);
-    }
-
-    @Override
-    public boolean notifiesHandlers() {
-        return traits.contains(Trait.NOTIFIES_HANDLERS);
     }
 
     @Override

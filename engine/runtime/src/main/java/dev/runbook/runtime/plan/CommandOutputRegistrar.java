@@ -1,8 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.api.action.Action;
-import dev.runbook.api.action.CommandOptions;
-import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.step.StepOutputDeclaration;
@@ -43,15 +40,5 @@ final class CommandOutputRegistrar {
                 planned.warnings(),
                 planned.commits(),
                 planned.question());
-    }
-
-    /** Returns whether an action may read a command result, which another host might still be producing. */
-    static boolean readsCommandResults(Action action) {
-        return action instanceof ControllerEvaluatedAction
-                || (action instanceof RunCommandAction command
-                        && command.options()
-                                .flatMap(CommandOptions::retry)
-                                .flatMap(CommandOptions.RetryPolicy::until)
-                                .isPresent());
     }
 }

@@ -1,8 +1,7 @@
 package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.RebootHost;
-import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.Problem;
 import dev.runbook.inventory.ConnectionSettingsResult;
@@ -19,7 +18,7 @@ final class ControllerActionValidator {
     static Optional<Problem> checkActionsAllowedOnController(Step step, InventoryHost target, List<Action> actions) {
         boolean isLocal = target.connectionSettings()
                 instanceof ConnectionSettingsResult.ValidSettings(HostConnectionConfig.LocalConnection _, var _);
-        if (isLocal && actions.stream().anyMatch(RebootHost.class::isInstance)) {
+        if (isLocal && actions.stream().anyMatch(action -> action.hasEffect(Effect.RebootsHost.class))) {
             return Optional.of(Problem.at(
                     step.position(),
                     "reboot-of-controller",
@@ -40,6 +39,6 @@ final class ControllerActionValidator {
     }
 
     private static boolean isDisallowedOnController(Action action) {
-        return action.changesHostState() && !(action instanceof RunCommandAction);
+        return action.changesHostState() && !action.hasEffect(Effect.RunsCommand.class);
     }
 }

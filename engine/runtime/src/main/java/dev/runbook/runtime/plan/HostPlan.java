@@ -40,4 +40,9 @@ public record HostPlan(
                 masked.computeIfAbsent(diff.path(), _ -> new ArrayList<>()).addAll(UnifiedDiff.render(diff)));
         return masked;
     }
+
+    /** Returns whether an action notifies the handlers of its step if it changes the host. An upload only prepares a change. */
+    public static boolean notifiesHandlers(Action action) {
+        return action.hasEffectToUndo() && !action.isTransfer();
+    }
 }

@@ -1,8 +1,7 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.HandlerTrigger;
-import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.language.HandlerCall;
 import dev.runbook.language.Step;
@@ -43,10 +42,10 @@ final class NotificationTracker {
         planned.hosts().forEach((host, plan) -> {
             var scope = scopes.get(host);
             var actions =
-                    plan.actions().stream().filter(Action::notifiesHandlers).toList();
+                    plan.actions().stream().filter(HostPlan::notifiesHandlers).toList();
             if (scope != null && !actions.isEmpty()) {
                 boolean isCertain = plan.triggers().isEmpty()
-                        && (actions.stream().anyMatch(RunCommandAction.class::isInstance)
+                        && (actions.stream().anyMatch(action -> action.hasEffect(Effect.RunsCommand.class))
                                 || (!plan.diffs().isEmpty()
                                         && Objects.requireNonNull(before.get(host))
                                                 .hasReliableFiles()));

@@ -1,8 +1,7 @@
 package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.PathAction;
-import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.step.StepExecutionRole;
 import java.util.ArrayList;
@@ -93,7 +92,9 @@ public record PlannedStep(
     public boolean changesOnlyFiles() {
         return hosts.values().stream()
                 .flatMap(plan -> plan.actions().stream())
-                .allMatch(action -> action instanceof PathAction || action instanceof TransferAction.SendFile);
+                .allMatch(action -> action.changesOnlyPaths()
+                        || action.streamEffects(Effect.ReceivesFile.class)
+                                .anyMatch(file -> file.sourceHost().isEmpty()));
     }
 
     /** Returns the hosts that meet the step's condition. */

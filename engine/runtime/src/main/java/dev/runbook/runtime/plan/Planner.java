@@ -1,7 +1,6 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.api.action.PathAction;
-import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.PredictedHostState;
@@ -28,7 +27,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -198,8 +196,9 @@ public final class Planner {
                 && step.onFailure() != Step.FailurePolicy.CONTINUE
                 && planned.actionsByHost().values().stream()
                         .flatMap(List::stream)
-                        .noneMatch(action -> CommandOutputRegistrar.readsCommandResults(action)
-                                || action instanceof TransferAction.RelayFile)
+                        .noneMatch(action -> action.hasEffect(Effect.ReadsCommandResults.class)
+                                || action.streamEffects(Effect.ReceivesFile.class)
+                                        .anyMatch(file -> file.sourceHost().isPresent()))
                 && step.handler().isEmpty()
                 && !step.runOnce();
     }
@@ -440,19 +439,16 @@ public final class Planner {
                 ReadOnlyPathCheck.findProblems(planned.actions(), context).forEach(this::reportProblem);
                 PrivilegeCheck.findProblem(planned.actions(), context).ifPresent(this::reportProblem);
                 var state = context.predictedHostState();
-                var links = new LinkedHashSet<String>();
+
                 for (var action : planned.actions()) {
-                    if (action instanceof PathAction change) {
-                        links.addAll(change.describeFollowedLinks(state));
-                    }
+
                     state = action.predictState(state);
                 }
                 states.put(host, state);
                 predicted = step.call().type().predictFacts(context);
                 recordOutputs(step, scope.host().name(), planned.outputs());
-                var notes = new ArrayList<>(planned.notes());
-                notes.addAll(links);
-                plans.put(host, new HostPlan(planned.actions(), notes, planned.diffs()));
+
+                plans.put(host, new HostPlan(planned.actions(), planned.notes(), planned.diffs()));
                 planned.question().ifPresent(questions::add);
                 yield planned.commits();
             }

@@ -1,7 +1,7 @@
 package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.PathAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.PathPrediction;
 import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.model.HostQueryResult.NodeIdentity;
@@ -10,6 +10,7 @@ import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.step.StepContext;
 import java.util.List;
 import java.util.Optional;
@@ -54,9 +55,16 @@ record PrivilegeCheck(NodeIdentity user, List<InspectedPath> inspected, Predicte
         if (action.requiresRoot()) {
             return Optional.of("only root may do that");
         }
-        if (!(action instanceof PathAction path && path.predict(state) instanceof PathPrediction.Change change)) {
-            return Optional.empty();
-        }
+        var requested = action.streamEffects(Effect.SetsAttributes.class)
+                .map(Effect.SetsAttributes::attributes)
+                .findFirst()
+                .orElse(RequestedFileAttributes.NONE);
+        return PathPrediction.listChanges(action, state).stream()
+                .flatMap(change -> findObstacle(change, requested).stream())
+                .findFirst();
+    }
+
+    private Optional<String> findObstacle(PathPrediction.Change change, RequestedFileAttributes requested) {
         var target = change.path();
         var parent = target.substring(0, Math.max(1, target.lastIndexOf('/')));
         for (var directory : inspected) {
@@ -81,7 +89,7 @@ record PrivilegeCheck(NodeIdentity user, List<InspectedPath> inspected, Predicte
                 && isWriteDenied(target)) {
             return Optional.of("the user has no permission to write to " + target);
         }
-        var requested = path.attributes();
+
         if (requested.owner().filter(owner -> owner != user.uid()).isPresent()) {
             return Optional.of("only root may give a path to another user");
         }

@@ -1,11 +1,9 @@
 package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathPrediction;
 import dev.runbook.api.facts.PathFacts;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepContext;
 import java.util.List;
@@ -33,7 +31,14 @@ final class ReadOnlyPathCheck {
                 .filter(found -> found.readOnlyReason()
                         .filter(HostQueryResult.ReadOnlyPathReason::appliesToRoot)
                         .isPresent())
-                .filter(found -> actions.stream().anyMatch(action -> isPreventedBy(action, found, state)))
+                // An earlier command may have made the path of a file step writable, so only the host can decide.
+                .filter(found -> !state.hasUntrackedChanges()
+                        || context.facts().paths().stream()
+                                .noneMatch(path -> path.host().equals(context.host())
+                                        && path.path().equals(found.resolvedPath())))
+                .filter(found -> actions.stream()
+                        .flatMap(action -> PathPrediction.listChanges(action, state).stream())
+                        .anyMatch(change -> isPreventedBy(change, found)))
                 .distinct()
                 .toList();
         // Do not report a read-only directory if a path inside it is already reported as read-only for the same reason.
@@ -46,20 +51,12 @@ final class ReadOnlyPathCheck {
                 .toList();
     }
 
-    private static boolean isPreventedBy(Action action, PathFacts fixed, PredictedHostState state) {
-        if (action instanceof PathAction change) {
-            // An earlier command may have made the path writable, so only the host can decide.
-            if (state.hasUntrackedChanges()
-                    || !(change.predict(state) instanceof PathPrediction.Change(var path, var isInPlace, var _))) {
-                return false;
-            }
-            // A change of the mode or the owner modifies neither the parent directory nor the mount.
-            return isInPlace
-                    ? path.equals(fixed.resolvedPath())
-                            && fixed.readOnlyReason().orElseThrow() != HostQueryResult.ReadOnlyPathReason.MOUNTED
-                    : affectsReadOnlyPath(fixed.resolvedPath(), path);
-        }
-        return action.streamAffectedPaths().anyMatch(path -> affectsReadOnlyPath(fixed.resolvedPath(), path));
+    private static boolean isPreventedBy(PathPrediction.Change change, PathFacts fixed) {
+        // A change of the mode or the owner modifies neither the parent directory nor the mount.
+        return change.isInPlace()
+                ? change.path().equals(fixed.resolvedPath())
+                        && fixed.readOnlyReason().orElseThrow() != HostQueryResult.ReadOnlyPathReason.MOUNTED
+                : affectsReadOnlyPath(fixed.resolvedPath(), change.path());
     }
 
     /** Returns whether a path is the given read-only path or a direct child of it. */

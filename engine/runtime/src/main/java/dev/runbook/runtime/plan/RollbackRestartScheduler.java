@@ -7,7 +7,6 @@ import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.HandlerTrigger;
-import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.RunCommandAction;
@@ -109,10 +108,7 @@ public final class RollbackRestartScheduler {
         }
         var reload = new ReloadUnits(ActionExecutionPhase.BACKWARD);
         for (var earlier : listUndoneSteps(step)) {
-            if (earlier.actionsOn(host).stream()
-                    .filter(PathAction.class::isInstance)
-                    .flatMap(Action::streamAffectedPaths)
-                    .anyMatch(path -> path.contains("/systemd/"))) {
+            if (streamChangedPaths(earlier, host).anyMatch(path -> path.contains("/systemd/"))) {
                 editActions(
                         earlier,
                         host,
@@ -311,8 +307,8 @@ public final class RollbackRestartScheduler {
                 && (restartsUnit(actions)
                         || (isDeclared
                                 && actions.stream()
-                                        .anyMatch(
-                                                action -> UndoCommand.of(action).isPresent())));
+                                        .anyMatch(action ->
+                                                findUndoCommand(action).isPresent())));
     }
 
     /** Returns whether the actions restart a unit, or stop and then start it. A {@code service} step is scheduled separately. */
@@ -340,9 +336,19 @@ public final class RollbackRestartScheduler {
                 .isPresent();
     }
 
+    /** Returns the undo of a command that the runbook's author wrote, or empty for any other action. */
+    private static Optional<UndoCommand> findUndoCommand(Action action) {
+        return action instanceof RunCommandAction command
+                        && command.options().isPresent()
+                        && command.effect() instanceof RunCommandAction.CommandSideEffect.ReversibleSideEffect(var undo)
+                        && !undo.equals(RunCommandAction.NO_UNDO_COMMAND)
+                ? Optional.of(new UndoCommand(command.argv(), command.workingDirectory(), undo))
+                : Optional.empty();
+    }
+
     private static Optional<UndoCommand> findUndoCommand(PlannedStep step, String host) {
         return step.actionsOn(host).stream()
-                .flatMap(action -> UndoCommand.of(action).stream())
+                .flatMap(action -> findUndoCommand(action).stream())
                 .findFirst();
     }
 
@@ -497,7 +503,7 @@ public final class RollbackRestartScheduler {
         if (startsOrStopsService(action)) {
             return Stream.of(restrictToNormalExecution(action));
         }
-        return UndoCommand.of(action).isPresent() ? streamUndoActions(action) : Stream.empty();
+        return findUndoCommand(action).isPresent() ? streamUndoActions(action) : Stream.empty();
     }
 
     /** Removes the restart and the health checks that a rollback of the actions would perform. */
@@ -531,11 +537,11 @@ public final class RollbackRestartScheduler {
     }
 
     private static boolean isCommandWithEffect(Action action) {
-        return action instanceof RunCommandAction && action.changesHostState();
+        return action.hasEffect(Effect.RunsCommand.class) && action.changesHostState();
     }
 
     private static boolean isReloadCommand(Action action) {
-        return UndoCommand.of(action).filter(UndoCommand::isReload).isPresent();
+        return findUndoCommand(action).filter(UndoCommand::isReload).isPresent();
     }
 
     /** Returns whether the action acts on services and on nothing else, so that a rollback can repeat it. */

@@ -1,7 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.api.action.Action;
-import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.CommandText;
 import java.util.List;
 import java.util.Optional;
@@ -13,27 +11,17 @@ import java.util.stream.Stream;
  * The undo of a {@code command} step, and what its text reveals about the state that it needs. The rules are documented
  * in docs/reference/services.md.
  */
-record UndoCommand(RunCommandAction command, List<String> argv) {
+record UndoCommand(List<String> command, Optional<String> workingDirectory, List<String> argv) {
     private static final Pattern RELOAD = Pattern.compile("([a-z-]+-)?(reload|restart)|--reload|-?(SIG)?HUP");
     private static final Pattern SEVERAL_COMMANDS = Pattern.compile("[;&|\\n]");
     private static final Set<String> REMOVALS = Set.of("stop", "--now", "remove", "purge", "erase", "uninstall");
-
-    /** Returns the undo of a command that the runbook's author wrote, or empty for any other action. */
-    static Optional<UndoCommand> of(Action action) {
-        return action instanceof RunCommandAction command
-                        && command.options().isPresent()
-                        && command.effect() instanceof RunCommandAction.CommandSideEffect.ReversibleSideEffect(var undo)
-                        && !undo.equals(RunCommandAction.NO_UNDO_COMMAND)
-                ? Optional.of(new UndoCommand(command, undo))
-                : Optional.empty();
-    }
 
     /**
      * Returns whether the undo only applies the current files again. A command that is its own undo cannot be an
      * inverse, so it can undo something only after the files that it reads have been restored.
      */
     boolean isReload() {
-        return argv.equals(command.argv())
+        return argv.equals(command)
                 || (mentionsReload()
                         && !SEVERAL_COMMANDS
                                 .matcher(String.join(" ", argv).strip())
@@ -59,7 +47,7 @@ record UndoCommand(RunCommandAction command, List<String> argv) {
         int slash = path.lastIndexOf('/');
         var parent = path.substring(0, Math.max(slash, 0));
         var name = path.substring(slash + 1);
-        var directory = command.workingDirectory().orElse("/").replaceFirst("/*$", "/");
+        var directory = workingDirectory.orElse("/").replaceFirst("/*$", "/");
         return directory.startsWith(path + "/")
                 || (parent.endsWith("/systemd/system") && namesUnit(name))
                 || (parent.endsWith("bin") && listWords().contains(name))

@@ -1,7 +1,7 @@
 package dev.runbook.runtime.planfile;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Catalog;
@@ -75,12 +75,12 @@ public record SavedPlan(
     }
 
     private List<Problem> findChangedUploadFiles(ControllerFileAccess files) {
-        return findActionsOfType(TransferAction.SendFile.class)
-                .filter(TransferAction.SendFile::needsLocalSourceFile)
+        return findActionsOfType(Action.class)
+                .flatMap(action -> action.streamEffects(Effect.ReadsControllerFile.class))
                 .filter(send -> files.read(send.source())
                         .filter(file -> file.sha256().equals(send.sha256()))
                         .isEmpty())
-                .map(TransferAction.SendFile::source)
+                .map(Effect.ReadsControllerFile::source)
                 .distinct()
                 .map(path -> createChangedFileProblem(path, files))
                 .toList();

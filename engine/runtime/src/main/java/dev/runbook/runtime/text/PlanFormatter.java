@@ -1,8 +1,12 @@
 package dev.runbook.runtime.text;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
+import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan.FileDiff;
@@ -16,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Renders a plan in full: every step, every host, and every action with its exact flags. */
 public final class PlanFormatter {
@@ -87,7 +92,15 @@ public final class PlanFormatter {
         var lines = new ArrayList<String>();
         if (action.direction().appliesToNormalRun()) {
             lines.add(renderActionMarker(action) + describeAction(action));
-            action.describeDetails().forEach(line -> lines.add("            " + line));
+            // The description of the engine's own actions already contains their command.
+            if (action instanceof PluginAction) {
+                action.command().stream()
+                        .map(word -> (word.startsWith("--") ? " \\\n    " : " ") + word)
+                        .collect(Collectors.joining())
+                        .strip()
+                        .lines()
+                        .forEach(line -> lines.add("            " + line));
+            }
         }
         return lines;
     }
@@ -107,6 +120,14 @@ public final class PlanFormatter {
                                 : "  (undone by `" + CommandText.formatCommandLine(undo) + "`)";
                     case CommandSideEffect.IrreversibleSideEffect() -> "  (cannot be undone)";
                 };
+    }
+
+    /** Returns whether an action only prepares or accompanies another change, so that a summary can omit it. */
+    static boolean isAuxiliary(Action action) {
+        return switch (action) {
+            case FileAction.CreateDirectory _, FileAction.SetFileAttributes _, SystemdUnitAction.ReloadUnits _ -> true;
+            case Action _ -> action.hasEffect(Effect.WaitsFor.class) || action.hasEffect(Effect.RecordsState.class);
+        };
     }
 
     private String renderActionMarker(Action action) {

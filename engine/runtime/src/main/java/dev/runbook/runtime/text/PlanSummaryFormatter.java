@@ -1,9 +1,5 @@
 package dev.runbook.runtime.text;
 
-import dev.runbook.api.action.Action;
-import dev.runbook.api.action.FileAction;
-import dev.runbook.api.action.SystemdUnitAction;
-import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
@@ -214,8 +210,9 @@ public final class PlanSummaryFormatter {
         var forward = planned.actions().stream()
                 .filter(action -> action.direction().appliesToNormalRun())
                 .toList();
-        var changes =
-                forward.stream().filter(action -> !isAuxiliaryAction(action)).toList();
+        var changes = forward.stream()
+                .filter(action -> !PlanFormatter.isAuxiliary(action))
+                .toList();
         // Omit the "edit" action of a file that has a diff, because the diff's heading says the same.
         var edits = planned.diffs().stream().map(diff -> "edit " + diff.path()).toList();
         return Stream.of(
@@ -239,21 +236,5 @@ public final class PlanSummaryFormatter {
                         .map(line ->
                                 DIFF_LINE_BREAK + ("  " + line.charAt(0) + " " + line.substring(1)).stripTrailing())
                         .collect(Collectors.joining());
-    }
-
-    /**
-     * Returns whether the action is only a preparation or helper for another change, and can therefore be omitted from
-     * the plan summary.
-     */
-    private static boolean isAuxiliaryAction(Action action) {
-        return switch (action) {
-            case WaitForProbeAction _,
-                    FileAction.CreateDirectory _,
-                    FileAction.CopyFileAndReplaceText _,
-                    FileAction.SetFileAttributes _,
-                    SystemdUnitAction.RecordUnitState _,
-                    SystemdUnitAction.ReloadUnits _ -> true;
-            case Action _ -> false;
-        };
     }
 }

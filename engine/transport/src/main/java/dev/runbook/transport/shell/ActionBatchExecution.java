@@ -95,7 +95,7 @@ final class ActionBatchExecution {
         this.grace = grace;
         this.listener = listener;
         for (var index = 0; index < calls.size(); index++) {
-            new ActionScriptRenderer(batch.run(), batch.numbers().get(index))
+            new ActionScriptRenderer(batch.identify(index), secrets)
                     .findPluginCall(batch.actions().get(index))
                     .ifPresent(shell::require);
         }
@@ -117,7 +117,8 @@ final class ActionBatchExecution {
                         controllerActions.recordUploadResult(send, sent.succeeded());
                         recordResult(sent);
                     }
-                    case ActionExecution.FileEditExecution(var edit) -> recordResult(editFile(index, edit));
+                    case ActionExecution.FileEditExecution(var change, var edit) ->
+                        recordResult(editFile(index, change, edit));
                     case ActionExecution.FileRelayExecution(var relay) -> recordResult(relayFile(index, relay));
                     case ActionExecution.RebootExecution(var reboot) -> reboot(index, reboot);
                     case ActionExecution.FileDownloadExecution(var fetch) -> recordResult(downloadFile(index, fetch));
@@ -252,7 +253,7 @@ final class ActionBatchExecution {
         return ActionResultParser.parseActionResult(send, awaitScriptResult(index), watch);
     }
 
-    private ActionResult editFile(int index, PathAction.EditFile edit)
+    private ActionResult editFile(int index, PathAction change, PathAction.Edit edit)
             throws ShellDisconnectedException, PreviousBatchStillRunningException {
         for (int attempt = 1; ; attempt++) {
             script.append(calls.get(index));
@@ -267,20 +268,24 @@ final class ActionBatchExecution {
                     .filter(_ -> read.findMarker("missing").isEmpty());
             try {
                 script.append(BatchScriptRenderer.renderAction(
-                        batch, index, PathScriptRenderer.renderEditCompletion(edit, content, secrets), true));
+                        batch,
+                        index,
+                        new PathScriptRenderer(change, batch.records().get(index), secrets)
+                                .renderEditCompletion(edit, content),
+                        true));
             } catch (IllegalArgumentException e) {
                 return ActionResultParser.createFailedResult(e.getMessage(), watch);
             }
             sendBufferedScript();
             var written = awaitScriptResult(index);
             if (written.findMarker("outdated").isEmpty() || attempt == MAX_EDIT_ATTEMPTS) {
-                return ActionResultParser.parseActionResult(edit, written, watch);
+                return ActionResultParser.parseActionResult(change, written, watch);
             }
             listener.onWaiting(index, written.describeFailure());
             shell.sendScript(BatchScriptRenderer.renderRetryPause(index, Duration.ofSeconds(1)));
             var pause = awaitScriptResult(index);
             if (pause.status() != 0) {
-                return ActionResultParser.parseActionResult(edit, pause, watch);
+                return ActionResultParser.parseActionResult(change, pause, watch);
             }
         }
     }

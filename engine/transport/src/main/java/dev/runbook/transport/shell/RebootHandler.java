@@ -118,13 +118,7 @@ final class RebootHandler {
     }
 
     private void executeRemainingActions() {
-        int end = batch.actions().size();
-        var remaining = new ActionBatch(
-                batch.run(),
-                batch.epoch(),
-                batch.numbers().subList(rebootIndex, end),
-                batch.actions().subList(rebootIndex, end));
-        node.execute(remaining, new ActionListener() {
+        node.execute(batch.slice(rebootIndex, batch.actions().size()), new ActionListener() {
             @Override
             public void onFinished(int index, ActionResult result) {
                 recordResult(index == 0 ? toRebootResult(result) : result);

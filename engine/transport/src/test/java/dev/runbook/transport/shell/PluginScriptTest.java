@@ -60,9 +60,10 @@ class PluginScriptTest extends LocalShellTestBase {
             return "run the sample";
         }
 
+        /** Returns no undo, because the sample is not undone. */
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the sample is not undone");
+            return RollbackStrategy.NONE;
         }
     }
 

@@ -3,6 +3,7 @@ package dev.runbook.transport.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.StandardCopyOption;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
@@ -180,7 +181,7 @@ public abstract class ShellJournalContract extends NodeContractTest {
         var modified = Files.getLastModifiedTime(work.resolve("file"));
         var replace = replaceFileAction("old\n", "new\n");
         assertDone(replace);
-        assertThat(Files.getAttribute(work.resolve("kept"), "unix:ino")).isEqualTo(inode);
+        assertThat(Files.getAttribute(work.resolve("kept.before"), "unix:ino")).isEqualTo(inode);
         assertDone(compensationFor(replace));
         assertThat(Files.getAttribute(work.resolve("file"), "unix:ino")).isEqualTo(inode);
         assertThat(Files.getLastModifiedTime(work.resolve("file"))).isEqualTo(modified);
@@ -190,17 +191,14 @@ public abstract class ShellJournalContract extends NodeContractTest {
     }
 
     @Test
-    void resumesOrUndoesFileReplacementInterruptedAfterHardLink() throws Exception {
+    void undoesReplacementThatTheOperatorHasAlreadyMovedBack() throws Exception {
         createFile(directory() + "/file", "old\n");
-        Files.createLink(work.resolve("kept"), work.resolve("file"));
         var replace = replaceFileAction("old\n", "new\n");
-        assertDone(compensationFor(replace));
-        assertThat(query(new HostQuery.DirectoryListingQuery(directory())))
-                .isEqualTo(new HostQueryResult.NameList(List.of("file")));
-        Files.createLink(work.resolve("kept"), work.resolve("file"));
         assertDone(replace);
-        assertThat(read(directory() + "/file")).isEqualTo("new\n");
-        assertThat(read(directory() + "/kept")).isEqualTo("old\n");
+        Files.move(work.resolve("kept.before"), work.resolve("file"), StandardCopyOption.REPLACE_EXISTING);
+        assertDone(compensationFor(replace));
+        assertThat(work.resolve("file")).hasContent("old");
+        assertThat(work.toFile().list()).containsExactly("file");
     }
 
     @Test

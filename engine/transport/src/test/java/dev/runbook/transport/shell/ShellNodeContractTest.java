@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import dev.runbook.api.action.PathAction;
 
 /** Contract tests for all shell-based nodes. The node runs locally, so the tests can inspect its files directly. */
 @Timeout(60)
@@ -234,12 +235,7 @@ public abstract class ShellNodeContractTest extends ShellJournalContract {
             var replace = replaceFileAction("old\n", "new\n");
             assertDone(replace);
             fillDisk(small.resolve("filler"));
-            var large = new FileAction.ReplaceFile(
-                    directory() + "/file",
-                    "x".repeat(100_000),
-                    fileAttributes("0600"),
-                    Hashes.sha256("new\n"),
-                    directory() + "/kept2");
+            var large = replaceFileAction("new\n", "x".repeat(100_000)).retainingOriginalAt(directory() + "/kept2");
             assertThat(execute(large).getLast()).isInstanceOf(ActionResult.FailedResult.class);
             assertThat(Files.readString(small.resolve("file"))).isEqualTo("new\n");
             assertDone(compensationFor(replace));
@@ -265,9 +261,9 @@ public abstract class ShellNodeContractTest extends ShellJournalContract {
                 new FileAction.MovePath(link + "/file", work + "/stolen"),
                 new FileAction.CreateDirectory(link + "/new", fileAttributes("0777")),
                 new FileAction.SetFileAttributes(link + "/file", fileAttributes("0666"), Optional.empty()),
-                new FileAction.CreateFile(link + "/new", "", fileAttributes("0666"), work + "/aside"),
+                createFileAction(link + "/new", ""),
                 new FileAction.MovePath(substitute + "/old", vault + "/new"),
-                new FileAction.UndoReplaceFile(substitute + "/old", vault + "/file"))) {
+                PathAction.install(substitute + "/old", vault + "/file"))) {
             assertThat(execute(action).getLast())
                     .as(action.describe())
                     .isInstanceOf(ActionResult.PreconditionFailedResult.class);

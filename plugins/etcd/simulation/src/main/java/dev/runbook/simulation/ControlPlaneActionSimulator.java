@@ -5,7 +5,6 @@ import static dev.runbook.simulator.SimulatedActionResults.createPreconditionFai
 import static dev.runbook.simulator.SimulatedActionResults.createSuccessResult;
 import static dev.runbook.simulator.SimulatedActionResults.createUnchangedResult;
 
-import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.PathAttributes;
@@ -74,9 +73,12 @@ final class ControlPlaneActionSimulator {
             // Advancing the raft index is a no-op, because a simulated member has no raft log.
             case AdvanceRaftIndexAction _, VerifyReplayAction _ -> createSuccessResult();
             // A simulated host has no keys, so the staged file only records which change it stands for.
-            case EncryptionAction.StageEncryptionConfig stage ->
-                node.applyFileAction(new FileAction.CreateFile(
-                        stage.staged(), stage.describe(), stage.attributes(), stage.staged()));
+            case EncryptionAction.StageEncryptionConfig stage
+            when tree.exists(stage.staged()) -> createUnchangedResult();
+            case EncryptionAction.StageEncryptionConfig stage -> {
+                tree.createEntry(stage.staged(), stage.describe(), stage.attributes());
+                yield createSuccessResult();
+            }
             case EncryptionAction.RewriteEncryptedObjects _ ->
                 cluster.isApiAvailable() ? createSuccessResult() : createFailedResult("no API server is responding");
             case ReplaceKubeadmConfigAction replace -> cluster.kubeadmConfig().replace(host, replace);

@@ -48,6 +48,7 @@ import dev.runbook.steps.upgrade.StageManifestsStep;
 import dev.runbook.steps.upgrade.SwitchManifestsStep;
 import dev.runbook.steps.upgrade.UpgradeEtcdStep;
 import java.util.List;
+import dev.runbook.steps.certificates.CertificateReplacement;
 
 /** The step types for etcd and the Kubernetes control plane. */
 public final class EtcdPlugin implements Plugin {
@@ -111,6 +112,6 @@ public final class EtcdPlugin implements Plugin {
 
     @Override
     public List<Class<?>> storedTypes() {
-        return List.of(ControlPlaneAction.class, ControlPlaneProbe.class);
+        return List.of(ControlPlaneAction.class, ControlPlaneProbe.class, CertificateReplacement.class);
     }
 }

@@ -2,6 +2,7 @@ package dev.runbook.steps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.LongStream;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.NodeUnreachableException;
@@ -48,6 +49,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import java.util.IdentityHashMap;
+import java.util.Objects;
 
 /** Tests backing up, losing and restoring a host's files, using a real local shell. */
 class PkiRoundTripTest {
@@ -55,7 +58,9 @@ class PkiRoundTripTest {
     private static final NodeLockRequest CLAIM =
             new NodeLockRequest(SamplePlans.RUN.id(), 1, "me@here", SampleFacts.NOW);
 
-    @TempDir
+    private final Map<Action, String> records = new IdentityHashMap<>();
+
+@TempDir
     private Path temporary;
 
     private Path host = Path.of("/nonexistent");
@@ -125,8 +130,14 @@ class PkiRoundTripTest {
                 .getLast();
     }
 
-    private List<ActionResult> execute(List<Action> actions) {
-        var batch = new ActionBatch(SamplePlans.RUN.id(), 1, number, actions);
+    private String nameRecord(Action action) {
+records.putIfAbsent(action, "1." + (records.size() + 1));
+return Objects.requireNonNull(records.get(action));
+}
+
+private List<ActionResult> execute(List<Action> actions) {
+var numbers = LongStream.range(number, number + actions.size()).boxed().toList();
+var batch = new ActionBatch(SamplePlans.RUN.id(), 1, numbers, actions.stream().map(this::nameRecord).toList(), actions);
         number += actions.size();
         return node.execute(batch, (_, _) -> {}).results();
     }
@@ -198,6 +209,7 @@ class PkiRoundTripTest {
         for (var action : actions.reversed()) {
             if (action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var compensations)) {
                 undoActions.addAll(compensations);
+compensations.forEach(undo -> records.put(undo, nameRecord(action)));
             }
         }
         assertThat(execute(undoActions)).hasSize(undoActions.size()).allMatch(ActionResult::succeeded);

@@ -26,7 +26,7 @@ public sealed interface ActionExecution {
 
     record FileDownloadExecution(TransferAction.FetchFile action) implements ActionExecution {}
 
-    record FileEditExecution(PathAction.EditFile action) implements ActionExecution {}
+    record FileEditExecution(PathAction action, PathAction.Edit edit) implements ActionExecution {}
 
     record FileRelayExecution(TransferAction.RelayFile action) implements ActionExecution {}
 
@@ -41,16 +41,15 @@ public sealed interface ActionExecution {
     record ExpressionEvaluation(ControllerEvaluatedAction action) implements ActionExecution {}
 
     static ActionExecution of(ActionBatch batch, int index) {
-        return of(
-                batch.actions().get(index),
-                new ActionId(batch.run(), batch.numbers().get(index)));
+        return of(batch.actions().get(index), batch.identify(index));
     }
 
     private static ActionExecution of(Action action, ActionId id) {
         return switch (action) {
             case TransferAction.SendFile send -> new FileUploadExecution(send);
             case TransferAction.FetchFile fetch -> new FileDownloadExecution(fetch);
-            case PathAction.EditFile edit -> new FileEditExecution(edit);
+            case PathAction change
+            when change.goal() instanceof PathAction.Edit edit -> new FileEditExecution(change, edit);
             case TransferAction.RelayFile relay -> new FileRelayExecution(relay);
             case DeferredRestartAction deferred -> of(deferred.undo(), id);
             case RebootHost reboot -> new RebootExecution(reboot);

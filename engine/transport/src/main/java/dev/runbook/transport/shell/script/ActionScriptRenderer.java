@@ -1,6 +1,5 @@
 package dev.runbook.transport.shell.script;
 
-import static dev.runbook.transport.shell.script.ScriptArguments.computeSha256;
 import static dev.runbook.transport.shell.script.ScriptArguments.concatArguments;
 import static dev.runbook.transport.shell.script.ScriptArguments.formatOwner;
 import static dev.runbook.transport.shell.script.ScriptArguments.formatSeconds;
@@ -25,15 +24,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Renders an action as a call to a function of the shell library ({@link ShellLibrary}). The run ID and the action's
- * sequence number in the journal identify the action to a plugin.
- */
-public record ActionScriptRenderer(String run, long number, Secrets secrets) {
-    public ActionScriptRenderer(String run, long number) {
-        this(run, number, Secrets.NONE);
-    }
-
+/** Renders an action as a call to a function of the shell library ({@link ShellLibrary}). */
+public record ActionScriptRenderer(ActionId id, Secrets secrets) {
     public List<String> render(Action action) {
 
         return switch (action) {
@@ -62,8 +54,7 @@ public record ActionScriptRenderer(String run, long number, Secrets secrets) {
         if (action instanceof WaitForProbeAction await) {
             return await.probe().findShellCall();
         }
-        return action instanceof PluginAction plugin
-                        && plugin.execution(new ActionId(run, number)) instanceof ShellCall call
+        return action instanceof PluginAction plugin && plugin.execution(id) instanceof ShellCall call
                 ? Optional.of(call)
                 : Optional.empty();
     }
@@ -146,40 +137,10 @@ public record ActionScriptRenderer(String run, long number, Secrets secrets) {
             case FileAction.RemoveEmptyDirectory(var path) -> List.of("rb_remove_empty_directory", normalizePath(path));
             case FileAction.RemoveUploadedFile(var path) -> List.of("rb_remove_uploaded_file", normalizePath(path));
             case FileAction.MovePath(var from, var to) -> List.of("rb_move", normalizePath(from), normalizePath(to));
-            case FileAction.CreateFile(var path, var content, var attributes, var aside) ->
-                List.of(
-                        "rb_create_file",
-                        normalizePath(path),
-                        content,
-                        computeSha256(content),
-                        attributes.mode(),
-                        formatOwner(attributes),
-                        normalizePath(aside));
-            case PathAction change -> PathScriptRenderer.render(change, secrets);
-            case FileAction.RestorePath restore -> List.of("rb_restore_path", Integer.toString(restore.number()));
-            case FileAction.ArchiveRetainedPaths(var numbers) ->
-                concatArguments(
-                        List.of("rb_archive_retained_paths"),
-                        numbers.stream().map(String::valueOf).toList());
-            case FileAction.ReplaceFile(var path, var content, var attributes, var expected, var kept) ->
-                List.of(
-                        "rb_replace_file",
-                        normalizePath(path),
-                        content,
-                        computeSha256(content),
-                        attributes.mode(),
-                        formatOwner(attributes),
-                        expected,
-                        normalizePath(kept));
-            case FileAction.UndoReplaceFile(var kept, var path) ->
-                List.of("rb_undo_replace_file", normalizePath(kept), normalizePath(path));
-            case FileAction.CopyFileAndReplaceText(var path, var copy, var part, var replacement) ->
-                List.of("rb_copy_with_replacement", normalizePath(path), normalizePath(copy), part, replacement);
-            case FileAction.InstallFile(var staged, var path, var kept) ->
-                List.of("rb_install_file", normalizePath(staged), normalizePath(path), normalizePath(kept));
-            case FileAction.ReplaceExpiredCertificate(var place) -> renderFileAction(place);
-            case FileAction.UndoInstallFile(var path, var kept, var staged) ->
-                List.of("rb_undo_install_file", normalizePath(path), normalizePath(kept), normalizePath(staged));
+            case PathAction change -> new PathScriptRenderer(change, id.record(), secrets).render();
+            case FileAction.RestorePath _ -> List.of("rb_restore_path", id.record());
+            case FileAction.ArchiveRetainedPaths(var records) ->
+                concatArguments(List.of("rb_archive_retained_paths"), records);
             case FileAction.SetFileAttributes(var path, var attributes, var label) ->
                 List.of(
                         "rb_set_attributes",

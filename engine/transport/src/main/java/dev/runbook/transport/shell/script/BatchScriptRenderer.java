@@ -89,7 +89,7 @@ public final class BatchScriptRenderer {
         var lines = new ArrayList<String>();
         for (var action : batch.actions()) {
             var index = lines.size();
-            var script = new ActionScriptRenderer(batch.run(), batch.numbers().get(index), secrets);
+            var script = new ActionScriptRenderer(batch.identify(index), secrets);
             lines.add(
                     switch (ActionExecution.of(batch, index)) {
                         case ActionExecution.RemoteScriptExecution _,

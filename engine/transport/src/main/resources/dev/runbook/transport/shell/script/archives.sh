@@ -9,7 +9,7 @@
 # The receipt moves to $rb_root/archives, where a later plan finds out that the archive is in place without reading the
 # archive. A receipt is checked against the destination before each use, so a rollback need not remove it.
 
-rb_extract_archive() { # number path mode uid gid source creates receipt seconds tar-arguments zip-arguments
+rb_extract_archive() { # record path mode uid gid source creates receipt seconds tar-arguments zip-arguments
     rb_begin_path_change "$1"
     if [ -n "$7" ] && [ -e "$7" ]; then rb_exit_already_done; fi
     rb_locate_upload "$6"
@@ -197,7 +197,7 @@ rb_is_equal_path() { # first second
 }
 
 # Installs a file, a link or a whole new directory with one rename.
-rb_install_extracted_path() { # number path extracted
+rb_install_extracted_path() { # record path extracted
     rb_begin_path_change "$1"
     rb_require_parent "$2"
     rb_require_removable_names

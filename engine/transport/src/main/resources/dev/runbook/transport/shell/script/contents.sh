@@ -71,10 +71,65 @@ rb_evaluate_mode() { # clauses current-mode path
 }
 
 # The validator is a shell command that finds the name of the staged file in $1.
-rb_with_write_options() { # keep|replace validator seconds function argument...
-    rb_if_exists=$1 rb_validator=$2 rb_validator_seconds=$3
-    shift 3
+rb_with_write_options() { # keep|replace validator seconds expected-sha256|missing work-path function argument...
+    rb_if_exists=$1 rb_validator=$2 rb_validator_seconds=$3 rb_expected_sum=$4 rb_work_path=$5
+    shift 5
     "$@"
+}
+
+# Enters the directory of a file that is about to be written. With a work path, also sets rb_other to its name.
+rb_enter_destination() { # path
+    if [ -n "$rb_work_path" ]; then
+        rb_require_private_parent "$rb_work_path"
+        rb_keep_parent_open
+        rb_work_path=$rb_path
+        rb_require_work_parent "$1"
+        rb_is_same_mount . "$rb_other_parent" || rb_refuse "$1 and $rb_work_path are on different file systems or mounts"
+    elif [ -n "$rb_expected_sum" ]; then
+        rb_require_work_parent "$1"
+    else
+        rb_require_parent "$1"
+    fi
+}
+
+# Refuses if the entry is not as the plan saw it. rb_require_edited_version then guards the rest of the write.
+rb_require_expected_version() { # sha256-of-new-content
+    [ -n "$rb_expected_sum" ] || return 0
+    rb_sum=missing
+    if rb_exists "$rb_leaf"; then
+        { [ -f "$rb_leaf" ] && rb_open_entry; } || rb_refuse "$rb_path is not a readable regular file"
+        rb_compute_sha256 "$rb_pinned"
+    fi
+    case $rb_expected_sum:$rb_sum in
+        "$rb_sum:$rb_sum") rb_edited_sum=$rb_sum ;;
+        *":$1") rb_exit_already_done ;;
+        missing:*) rb_refuse "$rb_path already exists with different content" ;;
+        *) rb_refuse "$rb_path has changed since the plan was created: its SHA-256 is $rb_sum, expected $rb_expected_sum" ;;
+    esac
+}
+
+# Installs the file or link at the work path. That name stays until the run ends, so a retry needs no new upload.
+rb_install_work_file() { # record path
+    rb_begin_path_change "$1"
+    rb_enter_destination "$2"
+    [ -f "$rb_other" ] || [ -L "$rb_other" ] || rb_refuse "$rb_work_path does not exist or is not a regular file"
+    # Only a link may replace a link, because a file was probably meant to replace the link's target.
+    if [ -L "$rb_leaf" ]; then [ -L "$rb_other" ]; else [ -f "$rb_leaf" ] || [ ! -e "$rb_leaf" ]; fi ||
+        rb_refuse "$2 exists but is not a regular file"
+    rb_create_holding
+    ln -P -T -- "$rb_other" "$rb_held/new"
+    if [ -e /sys/fs/selinux/enforce ] && rb_exists "$rb_leaf"; then chcon -h --reference="$rb_leaf" -- "$rb_held/new"; fi
+    rb_install_staged_path public
+}
+
+# Deletes a path in a working directory if it is only a second name of rb_path.
+rb_remove_second_name() { # path
+    (
+        set -- "$1" "$rb_path"
+        if rb_enter_recorded_parent "$1" && rb_exists "$rb_leaf" && rb_exists "$2" && rb_is_same_inode "$rb_leaf" "$2"; then
+            rm -- "$rb_leaf"
+        fi
+    )
 }
 
 rb_validate_staged_file() { # kind-of-content
@@ -120,7 +175,7 @@ rb_read_editable_file() { # path maximum-bytes
 }
 
 # Replaces a file with its edited content, provided that the file is still the one that the controller has read.
-rb_edit_file() { # number path mode uid gid public|secret old-sha256|missing base64 size sha256
+rb_edit_file() { # record path mode uid gid public|secret old-sha256|missing base64 size sha256
     rb_begin_path_change "$1"
     rb_require_target "$2"
     rb_secrecy=$6 rb_edited_sum=$7
@@ -139,7 +194,7 @@ rb_require_edited_version() { # file
     rb_refuse "another program changed $rb_path while this step was editing it"
 }
 
-rb_copy_host_path() { # number path mode|preserve uid gid name-in-directory source public|secret [sha256]
+rb_copy_host_path() { # record path mode|preserve uid gid name-in-directory source public|secret [sha256]
     rb_begin_path_change "$1"
     rb_locate_upload "$7"
     rb_secrecy=$8
@@ -153,7 +208,7 @@ rb_copy_host_path() { # number path mode|preserve uid gid name-in-directory sour
     fi
 }
 
-rb_copy_host_file() { # number path mode|preserve uid gid name-in-directory source [sha256]
+rb_copy_host_file() { # record path mode|preserve uid gid name-in-directory source [sha256]
     [ -f "$7" ] || rb_refuse "the source $7 is not a regular file"
     rb_open_source "$7"
     rb_source_details=$(rb_stat_entry '%a %s' "$rb_source")

@@ -1,12 +1,13 @@
-# The actions of the copy, template and file steps (PathAction.java). Each action looks at the path, changes only what
+# The actions that write, edit, link and remove files (PathAction.java). Each action looks at the path, changes only what
 # differs, and first writes a record of what it found. The undo action works from that record alone.
 #
-# The files of change number N in the run's directory are:
+# The files of the change with the record name N (ActionId.java) in the run's directory are:
 #   path-N          the record: "MOUNT PARENT KIND DETAILS//PATH//EXTRA//", followed by "done VERSION" once the change is
 #                   complete. MOUNT is the length of the name of the mount point that the path was below, PARENT is the
 #                   identity and the owner of the parent directory, and VERSION is what the change left (entries.sh)
 #   path-N.files/   the holding directory, with the staged file "new" and the retained path "original"
 #   path-N.holding  the location and identity of the holding directory, while it is on another file system
+# If a write has a work path, that path is EXTRA, and the original has the second name EXTRA.before.
 # A resolved path never contains two adjacent slashes, so "//" can separate names that contain any other bytes.
 
 # Sets rb_text to the content of a file, without starting a process.
@@ -78,7 +79,7 @@ rb_write_path_record() { # details extra file...
 
 # Ends the action if an earlier attempt completed it, and undoes an earlier attempt that was interrupted. A completed
 # change is not reported as "already done", because a rollback would then skip it.
-rb_begin_path_change() { # number
+rb_begin_path_change() { # record
     rb_record=$rb_run/path-$1
     if rb_read_path_record && [ "$rb_progress" = 'done' ]; then exit 0; fi
     rb_undo_recorded_change
@@ -210,13 +211,18 @@ rb_install_staged_path() { # secret|public
     [ "$1 $rb_secrecy" = 'public public' ] || rb_change="$rb_change secret"
     set -- "$rb_held"
     if [ ! -L "$rb_held/new" ] && [ -r "$rb_held/new" ]; then set -- "$@" "$rb_held/new"; fi
-    rb_write_path_record "$rb_change" - "$@"
+    rb_write_path_record "$rb_change" "${rb_work_path:--}" "$@"
+    set -- .
+    if [ -n "$rb_work_path" ] && rb_exists "$rb_held/original"; then
+        ln -P -T -- "$rb_held/original" "$rb_other.before"
+        set -- . "$rb_other_parent"
+    fi
     rb_require_edited_version "$rb_leaf"
     rb_retain_concurrent_file
     rb_replace_path_with "$rb_held/new" rb_rename
     # A write between the check and the rename has gone to the retained file.
     rb_require_edited_version "$rb_held/original"
-    rb_finish_path_change "$rb_version" .
+    rb_finish_path_change "$rb_version" "$@"
 }
 
 # Another program may have saved a file under this name while the record was being synced.
@@ -351,7 +357,7 @@ rb_change_target_in_place() { # path mode uid gid touch|keep
     rb_with_pinned_entry rb_change_in_place "$@"
 }
 
-rb_set_path_attributes() { # number path mode uid gid file|any|optional
+rb_set_path_attributes() { # record path mode uid gid file|any|optional
     rb_begin_path_change "$1"
     [ -e "$2" ] || [ "$6" != optional ] || rb_exit_already_done
     [ -e "$2" ] || rb_refuse "$2 does not exist"
@@ -359,7 +365,7 @@ rb_set_path_attributes() { # number path mode uid gid file|any|optional
     rb_change_target_in_place "$2" "$3" "$4" "$5" keep
 }
 
-rb_touch_path() { # number path mode uid gid
+rb_touch_path() { # record path mode uid gid
     rb_begin_path_change "$1"
     if [ -e "$2" ]; then
         rb_change_target_in_place "$2" "$3" "$4" "$5" touch
@@ -374,7 +380,7 @@ rb_touch_path() { # number path mode uid gid
 }
 
 # The content is the text itself, its base64 form, the name of an upload in the run's directory, or the path of a file.
-rb_write_file() { # number path mode uid gid name-in-directory public|secret|base64|upload|file content size sha256
+rb_write_file() { # record path mode uid gid name-in-directory public|secret|base64|upload|file content size sha256
     rb_begin_path_change "$1"
     rb_destination=$2
     if [ -d "$2" ] && [ -n "$6" ]; then rb_destination=$2/$6; fi
@@ -382,7 +388,8 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|bas
     if [ -d "$rb_destination" ] && { [ ! -L "$rb_destination" ] || [ -z "$6" ]; }; then
         rb_refuse "$rb_destination is a directory"
     fi
-    rb_require_parent "$rb_destination"
+    rb_enter_destination "$rb_destination"
+    rb_require_expected_version "${10}"
     rb_replaces_file=
     if [ -e "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
         [ -f "$rb_leaf" ] || rb_refuse "$rb_path is not a regular file"
@@ -457,7 +464,7 @@ rb_take_mode_without_acl() {
     rb_send_message note "The new $rb_path does not have the ACL that its previous owner, user ID $rb_old_uid, could set."
 }
 
-rb_ensure_link() { # number path target [replace [uid]]
+rb_ensure_link() { # record path target [replace [uid]]
     rb_begin_path_change "$1"
     rb_require_parent "$2"
     if [ -L "$rb_leaf" ]; then
@@ -475,7 +482,7 @@ rb_ensure_link() { # number path target [replace [uid]]
     rb_install_staged_path public
 }
 
-rb_ensure_directory() { # number path mode uid gid update|keep
+rb_ensure_directory() { # record path mode uid gid update|keep
     rb_begin_path_change "$1"
     if [ -d "$2" ]; then
         if [ "$6" != update ] || [ -z "$3$4$5" ]; then rb_exit_already_done; fi
@@ -542,7 +549,7 @@ rb_contains_mount() { # path
     return 1
 }
 
-rb_remove_path() { # number path
+rb_remove_path() { # record path
     rb_begin_path_change "$1"
     if ! rb_exists "$2"; then
         # A path in a directory that cannot be searched only seems to be missing.
@@ -560,7 +567,7 @@ rb_remove_path() { # number path
     rb_finish_path_change absent . "$rb_held"
 }
 
-rb_restore_path() { # number
+rb_restore_path() { # record
     rb_record=$rb_run/path-$1
     [ -e "$rb_record" ] || [ -e "$rb_record.holding" ] || rb_exit_already_done
     rb_undo_recorded_change
@@ -585,7 +592,10 @@ rb_undo_recorded_change() {
             case $1 in
                 attributes) rb_undo_attributes "$2" "$3" "$4" "$5" "$6" "$7" "$8" ;;
                 directories) rb_undo_directories ;;
-                created | replaced) if rb_was_installed; then rb_undo_installation "$1" "$2"; fi ;;
+                created | replaced)
+                    if rb_was_installed; then rb_undo_installation "$1" "$2"; fi
+                    case $1:$rb_extra in replaced:/*) rb_remove_second_name "$rb_extra.before" ;; esac
+                    ;;
                 removed) rb_undo_removal ;;
                 tree) rb_undo_tree "$2" ;;
             esac
@@ -719,7 +729,9 @@ rb_undo_installation() { # created|replaced version
             rb_retain_foreign_data move
         else
             rb_read_version "$rb_leaf"
-            [ "$2" = "$rb_version" ] || rb_retain_foreign_data link
+            # The operator may have moved the original back from its second name.
+            [ "$2" = "$rb_version" ] || { [ "$1" = replaced ] && rb_is_same_inode "$rb_leaf" "$rb_held/original"; } ||
+                rb_retain_foreign_data link
         fi
     elif [ "$1" = replaced ]; then
         rb_send_message note "$rb_path was moved or removed after this run had written it. The rollback has put the original back."
@@ -1036,21 +1048,29 @@ rb_delete_duplicate_original() {
     [ "$rb_sum" != "$rb_first" ] || rm -f -- "$rb_copy"
 }
 
-# Tidies up after changes that will not be undone. The numbers are in the order of the changes.
-rb_archive_retained_paths() { # number...
+# Tidies up after changes that will not be undone. The records are in the order of the changes.
+rb_archive_retained_paths() { # record...
     rb_expand_groups "$@"
+    find "$rb_run" -maxdepth 1 -name 'upload-*' -type f -delete
     rb_left=
     set --
     rb_elsewhere=
     for rb_each in $rb_numbers; do
         rb_record=$rb_run/path-$rb_each
-        [ ! -e "$rb_record.upload" ] || rm -- "$rb_record.upload"
         rb_read_path_record || continue
         rb_find_holding
         if [ "$rb_holding" != "$rb_record.files" ] && ! rb_is_on_recorded_mount; then
             rb_left="$rb_left, $rb_holding"
             continue
         fi
+        case ${rb_details%% *}:$rb_extra in created:/* | replaced:/*)
+            # The original stays in its working directory, and is not copied to another file system.
+            rb_remove_second_name "$rb_extra"
+            rb_staging_prefix=
+            rb_delete_record
+            continue
+            ;;
+        esac
         rb_delete_retained_secrets "$@"
         case $rb_details in *' secret')
             set -- "$@" "$rb_path"

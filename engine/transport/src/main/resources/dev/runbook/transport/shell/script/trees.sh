@@ -1,7 +1,7 @@
 # The path actions that change a directory tree. Such an action is a group of the changes in paths.sh. The members of
 # group N have the numbers N-1, N-2 and so on, without gaps, and are undone in reverse order.
 
-rb_begin_group() { # number path
+rb_begin_group() { # record path
     rb_group_number=$1 rb_path=$2 rb_members=0
     rb_write_path_record group -
 }
@@ -43,7 +43,7 @@ rb_undo_group() {
 }
 
 # Sets rb_numbers to the given numbers, each followed by the numbers of its members.
-rb_expand_groups() { # number...
+rb_expand_groups() { # record...
     rb_numbers=
     for rb_each; do
         rb_numbers="$rb_numbers $rb_each"
@@ -74,7 +74,7 @@ rb_walk_tree() { # function directory
     done
 }
 
-rb_set_tree_attributes() { # number path mode uid gid
+rb_set_tree_attributes() { # record path mode uid gid
     rb_begin_path_change "$1"
     [ -d "$2" ] || rb_refuse "$2 is not a directory"
     rb_require_target "$2"
@@ -92,7 +92,7 @@ rb_set_entry_attributes() { # path
     fi
 }
 
-rb_set_link_owner() { # number path [uid]
+rb_set_link_owner() { # record path [uid]
     rb_begin_path_change "$1"
     set -- "$2" "${3:-$rb_tree_uid}"
     [ -n "$2$rb_tree_gid" ] || rb_exit_already_done
@@ -116,7 +116,7 @@ rb_set_pinned_link_owner() { # uid
 
 # Merges the contents of a directory into another, after rb_begin_path_change. Written files and new directories get
 # the modes of their sources. As in Ansible, the given mode applies only to the destination itself.
-rb_copy_tree() { # number path mode uid gid source
+rb_copy_tree() { # record path mode uid gid source
     rb_require_target "$6/."
     rb_tree_source=$rb_path
     # The destination need not exist yet.

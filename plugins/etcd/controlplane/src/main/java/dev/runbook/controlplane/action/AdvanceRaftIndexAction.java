@@ -1,6 +1,5 @@
 package dev.runbook.controlplane.action;
 
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
@@ -19,11 +18,6 @@ public record AdvanceRaftIndexAction(EtcdConnectionConfig access, long entries, 
     public String describe() {
         return "trigger a Raft snapshot on the member by sending up to "
                 + CountFormatter.format(entries, "request that changes", "requests that change") + " no data";
-    }
-
-    @Override
-    public RollbackStrategy rollbackStrategy() {
-        return new RollbackStrategy.NoOpRollback("the action does not change any data");
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.runbook.controlplane.action;
 
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.controlplane.model.BackupTarget;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
@@ -23,11 +22,6 @@ public sealed interface BackupAction extends ControlPlaneAction {
     @Override
     default boolean changesHostState() {
         return false;
-    }
-
-    @Override
-    default RollbackStrategy rollbackStrategy() {
-        return new RollbackStrategy.NoOpRollback("backups are retained");
     }
 
     /** Streams an etcd snapshot to a backup store. {@code database} is the path of the member's database, if known. */

@@ -65,9 +65,9 @@ public sealed interface ContainerAction extends ControlPlaneAction {
 
         @Override
         public RollbackStrategy rollbackStrategy() {
+            // The kubelet restarts the containers when their manifests are moved back.
             return direction.appliesToNormalRun()
-                    ? new RollbackStrategy.NoOpRollback(
-                            "the kubelet restarts the containers when their manifests are moved back")
+                    ? RollbackStrategy.NONE
                     : RollbackStrategy.ofActions(
                             new StopContainers(kubelet, containers, grace, ActionExecutionPhase.FORWARD));
         }

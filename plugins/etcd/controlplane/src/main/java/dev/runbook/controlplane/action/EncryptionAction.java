@@ -92,10 +92,5 @@ public sealed interface EncryptionAction extends ControlPlaneAction {
         public boolean changesHostState() {
             return false;
         }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the objects keep their content, and the key is kept");
-        }
     }
 }

@@ -66,16 +66,6 @@ public sealed interface EtcdDataAction extends ControlPlaneAction {
             return "restore " + member.name() + " into " + dataDir;
         }
 
-        /** Returns the complete restore command with one flag per line. */
-        @Override
-        public List<String> describeDetails() {
-            var command = new StringBuilder(String.join(" ", tool().buildDisplayCommand()));
-            for (var argument : buildArguments(dataDir())) {
-                command.append(argument.startsWith("--") ? " \\\n    " : " ").append(argument);
-            }
-            return command.toString().lines().toList();
-        }
-
         @Override
         public List<String> command() {
             var command = new ArrayList<>(tool.buildDisplayCommand());
@@ -132,11 +122,6 @@ public sealed interface EtcdDataAction extends ControlPlaneAction {
         }
 
         @Override
-        public boolean waitsForExternalSystem() {
-            return false;
-        }
-
-        @Override
         public boolean requiresFreeDiskSpace() {
             return false;
         }
@@ -145,12 +130,6 @@ public sealed interface EtcdDataAction extends ControlPlaneAction {
         @Override
         public Duration deadline() {
             return Duration.ofMinutes(5);
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because this action runs only during a rollback");
         }
 
         @Override
@@ -169,9 +148,10 @@ public sealed interface EtcdDataAction extends ControlPlaneAction {
             return "save a snapshot of " + access.url() + " to " + path;
         }
 
+        /** Returns no undo, because snapshots are retained. */
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("snapshots are retained");
+            return RollbackStrategy.NONE;
         }
 
         @Override
@@ -206,9 +186,10 @@ public sealed interface EtcdDataAction extends ControlPlaneAction {
             return Duration.ofMinutes(1);
         }
 
+        /** Returns no undo, because a rollback discards the restored data. */
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("a rollback discards the restored data");
+            return RollbackStrategy.NONE;
         }
     }
 }

@@ -44,12 +44,6 @@ public sealed interface MaintenanceAction extends ControlPlaneAction {
         public String describe() {
             return "cancel the downgrade";
         }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because this action runs only during a rollback");
-        }
     }
 
     /** Compacts the key history up to a revision and waits until the member has freed the database pages. */
@@ -94,9 +88,10 @@ public sealed interface MaintenanceAction extends ControlPlaneAction {
             return true;
         }
 
+        /** Returns no undo, because defragmentation does not change the data. */
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("defragmentation does not change the data");
+            return RollbackStrategy.NONE;
         }
     }
 
@@ -131,12 +126,6 @@ public sealed interface MaintenanceAction extends ControlPlaneAction {
         @Override
         public boolean changesHostState() {
             return false;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because the lease that was created to test writes expires automatically");
         }
     }
 }

@@ -96,12 +96,6 @@ public sealed interface MembershipAction extends ControlPlaneAction {
             return "remove the newly added member " + name + " (" + String.join(", ", peerUrls)
                     + ") from the member list";
         }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because this action runs only during a rollback");
-        }
     }
 
     /** Removes a member that has stopped permanently. The ID is in hexadecimal, as etcd prints it. */
@@ -131,10 +125,10 @@ public sealed interface MembershipAction extends ControlPlaneAction {
             return "transfer leadership to " + to + " if " + from + " is the leader";
         }
 
+        /** Returns no undo, because the cluster works regardless of which member is the leader. */
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because the cluster works regardless of which member is the leader");
+            return RollbackStrategy.NONE;
         }
     }
 }

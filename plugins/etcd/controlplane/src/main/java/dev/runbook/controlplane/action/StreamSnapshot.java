@@ -1,14 +1,11 @@
 package dev.runbook.controlplane.action;
 
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * Streams a snapshot from an etcd member to the runbook controller, and verifies the trailing SHA-256 checksum.
@@ -35,15 +32,5 @@ public record StreamSnapshot(EtcdConnectionConfig access, Optional<String> datab
     @Override
     public boolean changesHostState() {
         return false;
-    }
-
-    @Override
-    public RollbackStrategy rollbackStrategy() {
-        return new RollbackStrategy.NoOpRollback("snapshots are retained");
-    }
-
-    @Override
-    public StreamSnapshot remapLocalPaths(UnaryOperator<Path> paths, Map<String, Path> files) {
-        return new StreamSnapshot(access, database, paths.apply(target), deadline);
     }
 }

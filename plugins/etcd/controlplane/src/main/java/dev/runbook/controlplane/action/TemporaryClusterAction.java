@@ -28,6 +28,12 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
         return scratch().path();
     }
 
+    /** Returns no undo, because the undo of {@link CreateTemporaryDirectory} stops and deletes everything. */
+    @Override
+    default RollbackStrategy rollbackStrategy() {
+        return RollbackStrategy.NONE;
+    }
+
     @Override
     default boolean requiresFreeDiskSpace() {
         return true;
@@ -76,11 +82,6 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
         public String describe() {
             return "copy the member data from " + files.dataDirectory() + " to " + directory() + "/" + name;
         }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the copy is deleted with the temporary directory");
-        }
     }
 
     /**
@@ -93,11 +94,6 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
         @Override
         public String describe() {
             return "copy " + files.databasePath() + " to " + path + " without the WAL";
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the copy is deleted with the temporary directory");
         }
 
         @Override
@@ -116,11 +112,6 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
         @Override
         public String describe() {
             return "use " + path + " as the write-ahead log of temporary member " + name;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the log is deleted with the temporary directory");
         }
     }
 
@@ -196,11 +187,6 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
             }
             return List.copyOf(arguments);
         }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the member is stopped when the temporary directory is deleted");
-        }
     }
 
     /**
@@ -229,11 +215,6 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
         public boolean requiresFreeDiskSpace() {
             return false;
         }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("no rollback is needed, because waiting does not change the host");
-        }
     }
 
     /**
@@ -250,11 +231,6 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
         @Override
         public String describe() {
             return "stop temporary member " + name + " and save its database as " + path;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the snapshot is deleted with the temporary directory");
         }
 
         @Override
@@ -295,11 +271,6 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
         @Override
         public boolean requiresFreeDiskSpace() {
             return false;
-        }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the temporary directory is no longer needed");
         }
 
         @Override

@@ -1,11 +1,8 @@
 package dev.runbook.controlplane.action;
 
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.model.StoredName;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.function.UnaryOperator;
 
 /**
  * Compares a replayed snapshot on the controller with the prediction. The file gets its final name only if it matches,
@@ -29,15 +26,5 @@ public record VerifyReplayAction(Path target, long revision, long digest, Durati
     @Override
     public boolean changesHostState() {
         return false;
-    }
-
-    @Override
-    public RollbackStrategy rollbackStrategy() {
-        return new RollbackStrategy.NoOpRollback("snapshots are retained");
-    }
-
-    @Override
-    public VerifyReplayAction remapLocalPaths(UnaryOperator<Path> paths, Map<String, Path> files) {
-        return new VerifyReplayAction(paths.apply(target), revision, digest, deadline);
     }
 }

@@ -2,11 +2,8 @@ package dev.runbook.controlplane.step;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathPrediction;
 import dev.runbook.api.action.Probe;
-import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
@@ -84,11 +81,8 @@ public record ServiceDisruptionTracker(
 
         void simulateAction(Action action, PredictedHostState before, PredictedHostState after) {
             action.effects().forEach(this::simulateEffect);
-            if (action instanceof RunCommandAction) {
-                recordInterruptionIfAffected(isRestartDeclared && action.changesHostState());
-            } else if (action instanceof WaitForProbeAction await) {
-                updateStateAfterProbe(await.probe());
-            }
+            recordInterruptionIfAffected(
+                    isRestartDeclared && action.hasEffect(Effect.RunsCommand.class) && action.changesHostState());
             service.findManifestPath(host).ifPresent(manifest -> simulateKubeletSync(manifest, action, before, after));
         }
 
@@ -99,11 +93,8 @@ public record ServiceDisruptionTracker(
                 case Effect.RestartsService(var unit) -> simulateRestart(unit);
                 case Effect.StopsContainer(var name) -> recordServiceStopIfAffected(name.equals(service.component()));
                 case Effect.RebootsHost _ -> recordInterruptionIfAffected(true);
-                case Effect.PathEffect _,
-                        Effect.WritesIntoDirectory _,
-                        Effect.ReadsControllerFile _,
-                        Effect.ReloadsUnitFiles _,
-                        Effect.UsesControllerCredentials _ -> {}
+                case Effect.WaitsFor(var probe) -> updateStateAfterProbe(probe);
+                case Effect _ -> {}
             }
         }
 
@@ -180,9 +171,8 @@ public record ServiceDisruptionTracker(
             var target = host.resolvePath(manifest);
             return !before.findPathState(manifest).equals(after.findPathState(manifest))
                     || !before.findPathState(target).equals(after.findPathState(target))
-                    || (action instanceof PathAction change
-                            && change.predict(before) instanceof PathPrediction.Change(var changed, var _, var _)
-                            && changed.equals(target))
+                    || PathPrediction.listChanges(action, before).stream()
+                            .anyMatch(change -> change.path().equals(target))
                     || action.streamAffectedPaths()
                             .map(this::resolveHostPath)
                             .anyMatch(path -> path.equals(manifest) || path.equals(target));

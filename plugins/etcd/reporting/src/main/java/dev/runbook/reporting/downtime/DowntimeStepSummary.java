@@ -30,7 +30,7 @@ record DowntimeStepSummary(String type, Set<StepExecutionRole> roles, Map<String
         var work = new TreeSet<String>();
         actions.values().stream()
                 .flatMap(List::stream)
-                .filter(action -> action.direction().appliesToNormalRun() && action.waitsForExternalSystem())
+                .filter(action -> action.direction().appliesToNormalRun() && !action.changesOnlyPaths())
                 .forEach(action ->
                         work.add(action instanceof ContainerAction ? action.describe() : type + " " + action.kind()));
         return work;

@@ -113,7 +113,7 @@ final class MemoryFleet {
                             action.host(),
                             node(action.host())
                                     .fileSystem()
-                                    .exists(action.program().argv().getLast())))
+                                    .exists(action.program().command().getLast())))
                     .toList();
             outcome = executor.get().resume(decisions);
         }

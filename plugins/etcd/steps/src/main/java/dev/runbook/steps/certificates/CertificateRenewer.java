@@ -24,7 +24,7 @@ import java.util.Optional;
 
 /**
  * Renews certificates by signing them locally. The CA key needs to exist on only one host or in a local file, and no
- * key is ever written to disk. The private key of each certificate stays on its host.
+ * key is ever written to disk. A key that shares a file with its certificate is read into memory when that file is edited.
  */
 public final class CertificateRenewer {
     private final CertificateRenewalRequest settings;

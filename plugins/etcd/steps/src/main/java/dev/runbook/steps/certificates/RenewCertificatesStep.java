@@ -1,7 +1,7 @@
 package dev.runbook.steps.certificates;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
@@ -208,18 +208,19 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
                 .map(CertificateFile::path)
                 .toList();
         var actions = new ActionListBuilder(context.predictedHostState());
-        for (int number = 0; number < renewed.size(); number++) {
-            var file = renewed.get(number);
-            var stagingDirectory = RunDirectories.getParentPath(file.path()) + "/.runbook-"
+        for (var file : renewed) {
+            var directory = RunDirectories.getParentPath(file.path()) + "/.runbook-"
                     + context.run().id();
-            // A kubeconfig may contain several certificates, so the same file can be replaced more than once.
-            var copy = stagingDirectory + "/" + RunDirectories.getFileName(file.path())
-                    + (actions.predictedHostState().exists(file.path()) ? "." + number : "");
-            actions.ensureDirectory(stagingDirectory);
-            actions.add(new FileAction.CopyFileAndReplaceText(
-                    file.path(), copy, file.written(), file.renewal().orElseThrow()));
-            var install = new FileAction.InstallFile(copy, file.path(), copy + ".before");
-            actions.add(expiring.contains(file.path()) ? new FileAction.ReplaceExpiredCertificate(install) : install);
+            var edit = PathAction.edit(
+                            file.path(),
+                            new CertificateReplacement(
+                                    file.path(), file.written(), file.renewal().orElseThrow()))
+                    .retainingOriginalAt(actions.prepareWorkPath(directory, file.path()));
+            actions.add(
+                    expiring.contains(file.path())
+                            ? edit.withoutUndo("the renewed certificate in " + file.path()
+                                    + " is retained because the old certificate has expired or is about to expire")
+                            : edit);
         }
         return actions.toList();
     }

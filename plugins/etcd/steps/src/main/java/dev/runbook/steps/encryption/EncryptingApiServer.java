@@ -2,7 +2,7 @@ package dev.runbook.steps.encryption;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
-import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
@@ -202,12 +202,10 @@ record EncryptingApiServer(
                 .forEach(host -> host.encryption().ifPresent(file -> peers.put(host.host(), file.path())));
         var directory = RunDirectories.getParentPath(target) + "/.runbook-"
                 + context.run().id();
-        var staged = actions.findUnusedPath(directory + "/" + RunDirectories.getFileName(target));
-        var install = new FileAction.InstallFile(staged, target, staged + ".before");
-        actions.ensureDirectory(directory);
+        var staged = actions.prepareWorkPath(directory, target);
         actions.add(new EncryptionAction.StageEncryptionConfig(
-                path, install.staged(), findAttributes().orElseThrow(), change, newKeyName(), peers));
-        return install;
+                path, staged, findAttributes().orElseThrow(), change, newKeyName(), peers));
+        return PathAction.install(staged, target);
     }
 
     /**

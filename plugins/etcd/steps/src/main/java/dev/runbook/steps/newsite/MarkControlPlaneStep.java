@@ -2,12 +2,13 @@ package dev.runbook.steps.newsite;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
-import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.WaitForProbeAction;
-import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
@@ -98,7 +99,7 @@ public final class MarkControlPlaneStep extends ControlPlaneStep<MarkControlPlan
     private static List<Action> buildKubeletRoleBindingActions(ControlPlaneContext context, Duration deadline) {
         var file = context.run().resolveRunDirectoryIn(KubeadmFiles.DIRECTORY) + "/kubelet-client-binding.yaml";
         return List.of(
-                new FileAction.CreateFile(file, BINDING, PathAttributes.PRIVATE_FILE, file + ".undone"),
+                PathAction.write(file, SecretText.of(BINDING)).withMode("0600").expecting(WriteOptions.MISSING),
                 new RunCommandAction(
                         List.of("kubectl", "--kubeconfig", KubeadmFiles.ADMIN, "apply", "--server-side", "-f", file),
                         Optional.empty(),
@@ -114,7 +115,7 @@ public final class MarkControlPlaneStep extends ControlPlaneStep<MarkControlPlan
             NewControlPlaneHost.StaticPodCopy pod, ControlPlaneContext context, Duration deadline) {
         var staged = pod.stagingPath(context.run().resolveRunDirectoryIn(KubeadmFiles.DIRECTORY));
         var actions = new ArrayList<Action>();
-        actions.add(new FileAction.InstallFile(staged, pod.manifest().path(), staged + ".before"));
+        actions.add(PathAction.install(staged, pod.manifest().path()));
         StaticPod.read(pod.text()).stream()
                 .flatMap(found -> found.executables().keySet().stream())
                 .sorted()

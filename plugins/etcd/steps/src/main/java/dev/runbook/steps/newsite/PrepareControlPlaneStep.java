@@ -1,7 +1,7 @@
 package dev.runbook.steps.newsite;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect.ReversibleSideEffect;
 import dev.runbook.api.action.SystemdUnitAction;
@@ -286,8 +286,7 @@ public final class PrepareControlPlaneStep extends ControlPlaneStep<PrepareContr
                     "--kubeconfig-dir",
                     runDirectory);
             Stream.concat(host.files().stream().map(NewControlPlaneHost.FileCopy::path), issued.stream())
-                    .forEach(path -> actions.add(new FileAction.InstallFile(
-                            resolveStagingPath(path), path, resolveStagingPath(path) + ".before")));
+                    .forEach(path -> actions.add(PathAction.install(resolveStagingPath(path), path)));
             var manifests = host.predicted().manifests().orElseThrow();
             var mover = new StaticPodManifestMover(context, manifests, Duration.ZERO);
             manifests
@@ -314,7 +313,7 @@ public final class PrepareControlPlaneStep extends ControlPlaneStep<PrepareContr
 
         private void addFileWrite(String path, String text) {
             actions.ensureDirectory(RunDirectories.getParentPath(path));
-            actions.add(new FileAction.CreateFile(path, text, PathAttributes.PRIVATE_FILE, path + ".undone"));
+            actions.createFile(path, text, PathAttributes.PRIVATE_FILE);
         }
 
         /**

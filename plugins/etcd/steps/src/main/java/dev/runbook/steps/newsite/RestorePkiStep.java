@@ -2,6 +2,7 @@ package dev.runbook.steps.newsite;
 
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.ArchiveEntryMetadata;
@@ -248,13 +249,11 @@ public final class RestorePkiStep extends ControlPlaneStep<RestorePkiStep.Parame
             var staging = stagingParent + "/.runbook-" + context.run().id();
             actions.ensureDirectory(staging);
             var unpacked = actions.findUnusedPath(staging + "/" + RunDirectories.getFileName(directory));
-            var retained = actions.findUnusedPath(staging + "/" + RunDirectories.getFileName(directory) + ".before");
             actions.add(new FileAction.ExtractFiles(archive, paths, unpacked));
-            actions.ensureDirectory(retained);
+
             for (var path : paths) {
                 var name = RunDirectories.getFileName(path);
-                actions.add(
-                        new FileAction.InstallFile(unpacked + "/" + name, target + "/" + name, retained + "/" + name));
+                actions.add(PathAction.install(unpacked + "/" + name, target + "/" + name));
             }
         }
 

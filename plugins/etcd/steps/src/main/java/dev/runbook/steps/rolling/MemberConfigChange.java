@@ -1,6 +1,6 @@
 package dev.runbook.steps.rolling;
 
-import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.controlplane.facts.MemberConfigSource;
 import dev.runbook.controlplane.facts.MemberFacts;
@@ -109,8 +109,7 @@ public record MemberConfigChange(
         for (var binary : TargetEtcdVersion.BINARIES) {
             var staged = staging + "/" + binary;
             if (actions.predictedHostState().exists(staged)) {
-                actions.add(new FileAction.InstallFile(
-                        staged, RunDirectories.getParentPath(staging) + "/" + binary, staged + ".before"));
+                actions.add(PathAction.install(staged, RunDirectories.getParentPath(staging) + "/" + binary));
             }
         }
     }

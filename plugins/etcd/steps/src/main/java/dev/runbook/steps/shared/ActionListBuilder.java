@@ -3,10 +3,14 @@ package dev.runbook.steps.shared;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.SecretText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,10 +67,23 @@ public final class ActionListBuilder {
         }
     }
 
+    /** Adds the creation of a text file that must not exist, or must already have the given content. */
+    public void createFile(String path, String content, PathAttributes attributes) {
+        add(PathAction.write(path, SecretText.of(content))
+                .withAttributes(RequestedFileAttributes.of(attributes))
+                .expecting(WriteOptions.MISSING));
+    }
+
+    /** Creates a working directory, and returns an unused path in it for {@link PathAction#retainingOriginalAt}. */
+    public String prepareWorkPath(String directory, String file) {
+        ensureDirectory(directory);
+        return findUnusedPath(directory + "/" + RunDirectories.getFileName(file));
+    }
+
     /** Returns the given path, with a numeric suffix appended if an earlier action of the run already uses it. */
     public String findUnusedPath(String path) {
         var free = path;
-        for (int number = 2; state.findPathState(free).isPresent(); number++) {
+        for (int number = 2; state.findPathState(free).isPresent() || state.exists(free + ".before"); number++) {
             free = path + "." + number;
         }
         return free;

@@ -4,7 +4,7 @@ import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 import static java.util.stream.Collectors.joining;
 
 import dev.runbook.api.action.ActionExecutionPhase;
-import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.facts.FileFacts;
@@ -13,6 +13,7 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepPlan.FileDiff;
@@ -286,11 +287,7 @@ public final class EtcdConfigEditor {
         if (actions.predictedHostState().findTextFile(path).isPresent()) {
             replaceFileContent(path, retainedDirectory, _ -> text);
         } else {
-            actions.add(new FileAction.CreateFile(
-                    path,
-                    text,
-                    new PathAttributes("0644", 0, 0),
-                    retainedDirectory + "/" + RunDirectories.getFileName(path)));
+            actions.createFile(path, text, new PathAttributes("0644", 0, 0));
             diffs.add(new FileDiff(path, "", text));
         }
     }
@@ -324,28 +321,10 @@ public final class EtcdConfigEditor {
         if (after.equals(before.get().text())) {
             return;
         }
-        actions.ensureDirectory(retainedDirectory);
-        actions.add(new FileAction.ReplaceFile(
-                path,
-                after,
-                before.get().attributes(),
-                Sha256.hashText(before.get().text()),
-                findUnusedPath(retainedDirectory + "/" + RunDirectories.getFileName(path) + ".before")));
+        actions.add(PathAction.write(path, SecretText.of(after))
+                .expecting(Sha256.hashText(before.get().text()))
+                .retainingOriginalAt(actions.prepareWorkPath(retainedDirectory, path)));
         diffs.add(new FileDiff(path, before.get().text(), after));
-    }
-
-    /** Returns an unused backup path, so that a file that the run edits twice gets two backup copies. */
-    private String findUnusedPath(String path) {
-        var candidate = path;
-        for (int number = 2;
-                actions.predictedHostState()
-                        .findPathState(candidate)
-                        .filter(state -> !(state instanceof PathState.AbsentPath))
-                        .isPresent();
-                number++) {
-            candidate = path + "." + number;
-        }
-        return candidate;
     }
 
     private Optional<EtcdVersion> findRunningEtcdVersion() {

@@ -107,7 +107,7 @@ public final class SystemdUnitManager {
                 .filter(earlier -> !(actions.predictedHostState().paths().get(earlier) instanceof PathState.AbsentPath))
                 .forEach(earlier -> actions.add(new FileAction.MovePath(
                         earlier, chooseBackupPath(actions, RunDirectories.getFileName(earlier) + ".earlier"))));
-        actions.add(new FileAction.CreateFile(
+        actions.createFile(
                 chooseDropInPath(),
                 """
                 # Written by runbook: this unit cannot start while the file below exists. Run `runbook runs` for details.
@@ -115,8 +115,7 @@ public final class SystemdUnitManager {
                 ConditionPathExists=!%s
                 %s\
                 """.formatted(getMarkerPathThatPreventsUnitStart(), isSlowStartExpected() ? NO_START_TIMEOUT : ""),
-                new PathAttributes("0644", 0, 0),
-                chooseBackupPath(actions, "unprepared")));
+                new PathAttributes("0644", 0, 0));
         actions.add(new SystemdUnitAction.ReloadUnits(FORWARD));
     }
 
@@ -134,11 +133,7 @@ public final class SystemdUnitManager {
             }
             actions.add(new SystemdUnitAction.StopUnit(unit.unit()));
         }
-        actions.add(new FileAction.CreateFile(
-                getMarkerPathThatPreventsUnitStart(),
-                "held by runbook\n",
-                new PathAttributes("0644", 0, 0),
-                chooseBackupPath(actions, "stopped")));
+        actions.createFile(getMarkerPathThatPreventsUnitStart(), "held by runbook\n", new PathAttributes("0644", 0, 0));
         actions.addWaitForProbe(new Probe.SystemdUnitInactiveProbe(unit.unit()), deadline);
     }
 

@@ -4,7 +4,6 @@ import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.FileAction;
 import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
@@ -292,8 +291,7 @@ public final class StageManifestsStep extends ControlPlaneStep<StageManifestsSte
                 PodPrerequisiteFinder.collectPrerequisites(needs, pod, each.getValue(), Optional.empty());
                 var staged = mover.stagedManifestPath(pod);
                 actions.ensureDirectory(RunDirectories.getParentPath(staged));
-                actions.add(new FileAction.CreateFile(
-                        staged, each.getValue(), PathAttributes.PRIVATE_FILE, staged + ".unused"));
+                actions.createFile(staged, each.getValue(), PathAttributes.PRIVATE_FILE);
             }
             StageEtcdVersionStep.pullImages(context, actions, needs.requirements());
             return actions.toList();

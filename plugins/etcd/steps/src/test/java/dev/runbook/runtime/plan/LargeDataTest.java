@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import dev.runbook.api.action.PathAction;
 
 /** Tests that plans allow enough time to restore gigabytes of data. */
 class LargeDataTest {
@@ -177,7 +178,7 @@ class LargeDataTest {
     }
 
     private static String classifyStartTimeoutAction(Action action) {
-        if (action instanceof FileAction.CreateFile file && file.content().contains("TimeoutStartSec=infinity")) {
+        if (action instanceof PathAction file && file.goal().toString().contains("TimeoutStartSec=infinity")) {
             return "lift";
         } else if (action instanceof FileAction.MovePath move && move.from().endsWith("runbook-hold.conf")) {
             return "limit";
@@ -188,8 +189,7 @@ class LargeDataTest {
     }
 
     private static Stream<String> retainedPaths(Action action) {
-        if (action instanceof FileAction.CreateFile file) {
-            return Stream.of(file.aside());
+        if (action instanceof PathAction file) { return file.options().findRetainedPath().stream();
         }
         return action instanceof FileAction.MovePath move ? Stream.of(move.to()) : Stream.of();
     }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import dev.runbook.api.action.PathAction;
 
 /** Tests configuration paths that are symbolic links. A run must change the link's target and preserve the link. */
 class LinkedPathsTest {
@@ -41,10 +42,10 @@ class LinkedPathsTest {
                 .toList();
     }
 
-    private static Stream<FileAction.ReplaceFile> fileReplacements(List<FileAction> actions) {
+    private static Stream<PathAction> fileReplacements(List<FileAction> actions) {
         return actions.stream()
-                .filter(FileAction.ReplaceFile.class::isInstance)
-                .map(FileAction.ReplaceFile.class::cast);
+                .filter(PathAction.class::isInstance)
+                .map(PathAction.class::cast).filter(change -> change.describe().startsWith("edit "));
     }
 
     @Test
@@ -54,7 +55,7 @@ class LinkedPathsTest {
                 .singleElement()
                 .satisfies(edit -> {
                     assertThat(edit.path()).isEqualTo("/opt/config/etcd.conf");
-                    assertThat(edit.kept()).isEqualTo("/opt/config/.runbook-" + RUN + "/etcd.conf.before");
+                    assertThat(edit.options().findRetainedPath()).contains("/opt/config/.runbook-" + RUN + "/etcd.conf.before");
                 });
     }
 
@@ -68,7 +69,7 @@ class LinkedPathsTest {
         var actions = planRestoreFileActions(
                 withLinks(SampleFacts.stacked(), Map.of(live, "/opt/manifests/etcd.yaml")), "restore.yml", "cp1");
         assertThat(fileReplacements(actions))
-                .extracting(FileAction.ReplaceFile::path)
+                .extracting(PathAction::path)
                 .containsExactly("/opt/manifests/etcd.yaml");
         assertThat(actions)
                 .contains(new FileAction.MovePath(live, "/etc/kubernetes/runbook-" + RUN + "/manifests/etcd.yaml"));

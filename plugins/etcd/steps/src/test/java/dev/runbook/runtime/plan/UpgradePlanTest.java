@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
-import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.facts.FileFacts;
@@ -53,7 +52,7 @@ class UpgradePlanTest {
         var plan = SamplePlans.requirePlan(plans.planBundled(
                 "restore-before-upgrade.yml", plans.snapshotInput(), "version=3.5.16", createBinariesInput()));
 
-        assertThat(actions(plan, "upgrade-etcd", "etcd1")).hasAtLeastOneElementOfType(FileAction.InstallFile.class);
+        assertThat(actions(plan, "upgrade-etcd", "etcd1")).anyMatch(action -> action.describe().startsWith("install /"));
     }
 
     @Test
@@ -65,7 +64,7 @@ class UpgradePlanTest {
                 plans.planBundled("restore-before-upgrade.yml", plans.snapshotInput(), "version=3.5.16"));
 
         assertThat(actions(plan, "upgrade-etcd", "cp1"))
-                .filteredOn(FileAction.ReplaceFile.class::isInstance)
+                .filteredOn(action -> action.describe().startsWith("edit "))
                 .singleElement()
                 .asString()
                 .contains("etcd:3.5.16-0");

@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import dev.runbook.api.action.PathAction;
 
 /** Tests that the shipped runbook switches a member to the restored WAL, wherever the WAL directory is located. */
 class WalDirectoryPlanTest {
@@ -48,11 +49,11 @@ class WalDirectoryPlanTest {
         var file = "/etc/default/etcd";
         assertThat(planSwitchActions("/wal", FactEdits::asMountPoint))
                 .noneMatch(FileAction.MovePath.class::isInstance)
-                .filteredOn(FileAction.ReplaceFile.class::isInstance)
+                .filteredOn(action -> action.describe().startsWith("edit "))
                 .singleElement()
                 .satisfies(edit -> {
-                    assertThat(((FileAction.ReplaceFile) edit).path()).isEqualTo(file);
-                    assertThat(((FileAction.ReplaceFile) edit).content())
+                    assertThat(((PathAction) edit).path()).isEqualTo(file);
+                    assertThat(((PathAction.Text) ((PathAction) edit).goal()).content().toString())
                             .contains(
                                     "ETCD_DATA_DIR=" + WORK + "/new\n",
                                     "ETCD_WAL_DIR=/wal/.runbook-" + SamplePlans.RUN.id() + "/new\n");

@@ -27,11 +27,25 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.controlplane.facts.ClusterFacts;
+import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.HostQueryResult;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.Map;
+import dev.runbook.controlplane.facts.FactEdits;
+import dev.runbook.api.facts.PathFacts;
+import java.util.Optional;
+import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.api.model.RequestedFileAttributes;
 
 /** Tests that the safeguards of a plan follow from the effects of actions, whichever plugin defines them. */
 class SystemStepRuleTest {
     @TempDir
     private Path directory;
+
+private ClusterFacts facts = SampleFacts.stacked();
 
     @StoredName("test.foreign")
     record ForeignAction(List<Effect> effects) implements PluginAction {
@@ -80,20 +94,43 @@ class SystemStepRuleTest {
         assertThat(steps.getLast().actionsOn("cp1")).last().isInstanceOf(WaitForProbeAction.class);
     }
 
-    @Test
-    void refusesToRemoveDataOfRunningMember() throws IOException {
-        assertThat(plan("foreign: {}", new Effect.RemovesPath("/var/lib/etcd")))
-                .isInstanceOfSatisfying(
-                        Planner.PlanningResult.RejectedPlan.class,
-                        rejected -> assertThat(rejected.problems())
-                                .extracting(Problem::code)
-                                .containsOnly("member-data-in-use"));
+    @ParameterizedTest
+@ValueSource(strings = {"foreign: {}", "file: {path: /var/lib/etcd, state: absent}"})
+void refusesToRemoveDataOfRunningMember(String step) throws IOException {
+        assertRejected("member-data-in-use", plan(step, new Effect.RemovesPath("/var/lib/etcd")));
     }
 
-    @Test
-    void restartsServiceAfterRollbackHasRestoredFile() throws IOException {
-        var steps = planSteps(
-                "foreign: {}, service: {name: app, state: restarted}", new Effect.OverwritesPath("/etc/app.conf"));
+    @ParameterizedTest
+@ValueSource(strings = {"foreign: {}", "copy: {content: x, dest: /etc/app.conf}"})
+void refusesToChangeImmutableFile(String step) throws IOException {
+var immutable = new PathFacts("/etc/app.conf", "/etc/app.conf", Optional.of(HostQueryResult.ReadOnlyPathReason.IMMUTABLE));
+facts = FactEdits.editAllHosts(facts, host -> FactEdits.copy(host, Map.of("paths", Optional.of(List.of(immutable)))));
+
+assertRejected("fixed-path", plan(step, new Effect.OverwritesPath("/etc/app.conf")));
+}
+
+@ParameterizedTest
+@ValueSource(strings = {"foreign: {}", "copy: {content: x, dest: /home/sre/app.conf, owner: '0'}"})
+void refusesToGiveFileAwayWithoutRoot(String step) throws IOException {
+facts = FactEdits.editAllHosts(facts, FactEdits.withUser("sre", 1000));
+var write = new Effect.OverwritesPath("/home/sre/app.conf");
+var owner = new Effect.SetsAttributes(RequestedFileAttributes.of(PathAttributes.PRIVATE_FILE));
+
+assertThat(planSteps(step.replace(", owner: '0'", ""), write)).isNotEmpty();
+assertRejected("not-root", plan(step, write, owner));
+}
+
+@ParameterizedTest
+@ValueSource(strings = {"foreign: {}", "service: {daemon_reload: true}"})
+void reloadsUnitFilesAfterRollbackHasRestoredOne(String step) throws IOException {
+var steps = planSteps("copy: {content: x, dest: /etc/systemd/system/app.service}, " + step, new Effect.ReloadsUnitFiles());
+
+assertThat(steps.getFirst().actionsOn("cp1")).startsWith(new SystemdUnitAction.ReloadUnits(ActionExecutionPhase.BACKWARD));
+}
+
+@ParameterizedTest
+@ValueSource(strings = {"foreign: {}", "copy: {content: x, dest: /etc/app.conf}"})
+void restartsServiceAfterRollbackHasRestoredFile(String step) throws IOException { var steps = planSteps(step + ", service: {name: app, state: restarted}", new Effect.OverwritesPath("/etc/app.conf"));
 
         assertThat(steps.getFirst().actionsOn("cp1")).hasAtLeastOneElementOfType(DeferredRestartAction.class);
     }
@@ -122,7 +159,11 @@ class SystemStepRuleTest {
                 .isEmpty();
     }
 
-    private List<PlannedStep> planSteps(String steps, Effect... effects) throws IOException {
+    private static void assertRejected(String code, Planner.PlanningResult result) {
+assertThat(result).isInstanceOfSatisfying(Planner.PlanningResult.RejectedPlan.class, rejected -> assertThat(rejected.problems()).extracting(Problem::code).containsOnly(code));
+}
+
+private List<PlannedStep> planSteps(String steps, Effect... effects) throws IOException {
         return SamplePlans.requirePlan(plan(steps, effects)).steps();
     }
 
@@ -130,7 +171,7 @@ class SystemStepRuleTest {
         var own = Files.createTempDirectory(directory, "plan");
         var runbook = Files.writeString(
                 own.resolve("runbook.yml"), "{name: Test, hosts: all, strategy: free, steps: [" + steps + "]}");
-        return new SamplePlans(own, SampleFacts.stacked())
+        return new SamplePlans(own, facts)
                 .withStepType(new ForeignStep(effects))
                 .plan(runbook);
     }

@@ -2,7 +2,6 @@ package dev.runbook.controlplane.action.execution;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
-import dev.runbook.api.action.BlockEdit;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.DeferredRestartAction;
@@ -10,7 +9,7 @@ import dev.runbook.api.action.ExtractionOptions;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.PathAction;
-import dev.runbook.api.action.PathAction.SetPathAttributes.ExpectedPath;
+import dev.runbook.api.action.PathAction.ExpectedPath;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RebootHost;
 import dev.runbook.api.action.RunCommandAction;
@@ -56,6 +55,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import dev.runbook.api.action.TextEdit;
+
 
 /** Provides at least one example of every action, probe and query type. */
 final class ScriptExamples {
@@ -96,20 +97,23 @@ final class ScriptExamples {
 
     private ScriptExamples() {}
 
+private record Append(SecretText text) implements TextEdit {
+@Override
+public String describe() { return "append"; }
+
+@Override
+public String apply(String content, String revealed) { return content + revealed; }
+}
+
     static List<Action> actions() {
         return List.of(
                 new FileAction.CreateDirectory("/var/lib/runbook/runs/r1/kept", PathAttributes.PRIVATE_DIRECTORY),
                 new FileAction.RemoveEmptyDirectory("/var/lib/runbook/runs/r1/kept"),
                 new FileAction.MovePath("/var/lib/etcd", "/var/lib/etcd.old"),
-                new FileAction.CreateFile("/etc/a file", "it's\ntwo lines\n", FILE, "/etc/aside"),
-                new FileAction.ReplaceFile("/etc/conf", "new\n", FILE, "0".repeat(64), "/var/kept/conf"),
-                new FileAction.UndoReplaceFile("/var/kept/conf", "/etc/conf"),
-                new FileAction.CopyFileAndReplaceText("/etc/conf", "/etc/.runbook-1/conf", "old", "new"),
-                new FileAction.ReplaceExpiredCertificate(
-                        new FileAction.InstallFile("/etc/.runbook-1/conf", "/etc/conf", "/etc/.runbook-1/conf.before")),
-                new FileAction.InstallFile("/etc/.run/conf", "/etc/conf", "/etc/.run/conf.before"),
-                new FileAction.UndoInstallFile("/etc/conf", "/etc/.run/conf.before", "/etc/.run/conf"),
-                new FileAction.ExtractDirectory("/var/files.tar", "/etc/etcd"),
+                PathAction.write("/etc/a file", SecretText.of("it's\ntwo lines\n")).expecting(WriteOptions.MISSING),
+PathAction.write("/etc/conf", SecretText.of("new\n")).expecting("0".repeat(64)).retainingOriginalAt("/var/kept/conf"),
+PathAction.install("/etc/.run/conf", "/etc/conf"),
+new FileAction.ExtractDirectory("/var/files.tar", "/etc/etcd"),
                 new FileAction.ExtractFiles("/var/files.tar", List.of("/etc/a b", "/etc/c"), "/etc/.run/files"),
                 new TransferAction.SendFile(Path.of("/tmp/snap.db"), "/var/snap.db", 20_512, "1".repeat(64), FILE),
                 new FileAction.RemoveUploadedFile("/var/lib/etcd.runbook-r1/snapshot.db"),
@@ -205,11 +209,11 @@ final class ScriptExamples {
                                 new TerminationTimeout("kube-apiserver", Duration.ofSeconds(40))),
                         Duration.ofSeconds(30),
                         ActionExecutionPhase.FORWARD),
-                new PathAction.RemovePath(1, "/etc/old.conf"),
-                new PathAction.SetPathAttributes(2, "/etc/app.conf", PRIVATE, ExpectedPath.FILE_OR_DIRECTORY),
+                PathAction.remove( "/etc/old.conf"),
+                new PathAction("/etc/app.conf", new PathAction.Attributes(ExpectedPath.FILE_OR_DIRECTORY)).withAttributes(PRIVATE),
                 new FileAction.SetFileAttributes(
                         "/var/lib/etcd", PathAttributes.PRIVATE_DIRECTORY, Optional.of("/var/lib/etcd.old")),
-                new PathAction.WriteFile(3, "/etc/key", PRIVATE, Optional.empty(), TOKEN),
+                PathAction.write("/etc/key", TOKEN).withAttributes(PRIVATE),
                 new ControllerEvaluatedAction.PrintMessage(RunTimeText.of("done")),
                 new ControllerEvaluatedAction.AssertCondition(
                         new RunTimeExpression("true", "{}", Map.of(), Optional.of(true)), Optional.empty()),
@@ -237,54 +241,32 @@ final class ScriptExamples {
                                 List.of(new ControlPlaneProbe.MetricThreshold("alarms == 0", true))),
                         MINUTE,
                         ActionExecutionPhase.FORWARD),
-                new PathAction.WriteUploadedFile(
-                        4, "/usr/local/bin", RequestedFileAttributes.NONE, "tool", 3, "ab".repeat(32)),
-                new PathAction.EnsureDirectory(5, "/opt/releases/2", RequestedFileAttributes.NONE, true),
-                new PathAction.EnsureLink(6, "/opt/current", "releases/2"),
-                new PathAction.TouchPath(7, "/run/flag", PRIVATE),
-                new PathAction.SetTreeAttributes(
-                        20,
-                        "/srv",
-                        RequestedFileAttributes.parse(Optional.of("go-w"), Optional.of("app"), Optional.empty())),
-                new PathAction.CopyHostPath(
-                        21,
-                        "/etc/b",
-                        PRIVATE,
-                        "/etc/a",
-                        "a",
-                        false,
-                        Optional.empty(),
-                        false,
-                        new WriteOptions(true, Optional.empty())),
-                new PathAction.EditFile(
-                        22,
-                        "/etc/b",
-                        PRIVATE,
-                        new BlockEdit(TOKEN, "# begin", "# end", Optional.empty(), Optional.empty(), false, false),
-                        PathAction.EditFile.IfMissing.FAIL,
-                        WriteOptions.NONE),
-                new FileAction.RestorePath(7, "/run/flag"),
-                new FileAction.ArchiveRetainedPaths(List.of(1, 2, 3)),
-                new TransferAction.RelayFile("ca", "/srv/key", PathAction.toStagingPath("r1", 23), MINUTE),
+                new PathAction("/usr/local/bin", new PathAction.Upload(TransferAction.toPathInRunDirectory("r1", "upload-4"), "tool", 3, "ab".repeat(32))),
+PathAction.directory("/opt/releases/2"),
+PathAction.link("/opt/current", "releases/2"),
+new PathAction("/run/flag", new PathAction.Touch()).withAttributes(PRIVATE),
+new PathAction("/srv", new PathAction.TreeAttributes()).withAttributes(RequestedFileAttributes.parse(Optional.of("go-w"), Optional.of("app"), Optional.empty())),
+new PathAction("/etc/b", new PathAction.Copy("/etc/a", "a", false, Optional.empty(), false)).withAttributes(PRIVATE).keepingExisting(true),
+PathAction.edit("/etc/b", new Append(TOKEN)),
+new FileAction.RestorePath("/run/flag"),
+new FileAction.ArchiveRetainedPaths(List.of("1.1", "1.2", "2.1")),
+                new TransferAction.RelayFile("ca", "/srv/key", TransferAction.toPathInRunDirectory("r1", "upload-23"), MINUTE),
                 new TransferAction.DownloadUrl(
                         new CommandOptions.HttpRequest(
                                 SecretText.of("https://example.com/a"), Map.of("Token", TOKEN), Optional.empty()),
-                        PathAction.toStagingPath("r1", 24),
+                        TransferAction.toPathInRunDirectory("r1", "upload-24"),
                         new Checksum("sha256", "2".repeat(64)),
                         "/opt",
                         "a",
                         List.of("-q"),
                         Map.of(),
                         MINUTE),
-                new PathAction.ExtractArchive(
-                        25,
-                        "/opt",
-                        PRIVATE,
+                new PathAction("/opt", new PathAction.Archive(
                         "/opt/a",
                         new ExtractionOptions(List.of(), List.of("*.md"), List.of("--strip=1")),
                         Optional.empty(),
                         "abc",
-                        MINUTE));
+                        MINUTE)).withAttributes(PRIVATE));
     }
 
     private static MembershipAction.EtcdctlConnection clusterAccess(EtcdTool.EtcdBinary etcdctl) {

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import dev.runbook.api.action.PathAction;
 
 class ScriptRenderingTest {
     private static String renderAllExamples() {
@@ -57,7 +58,8 @@ class ScriptRenderingTest {
     @Test
     void providesExampleForEveryActionProbeAndQueryType() {
         assertCovered(ScriptExamples.actions(), Action.class, ControlPlaneAction.class);
-        assertCovered(ScriptExamples.probes(), Probe.class, ControlPlaneProbe.ShellProbe.class);
+        assertCovered(ScriptExamples.actions().stream().flatMap(action -> action instanceof PathAction change ? Stream.of(change.goal()) : Stream.empty()).toList(), PathAction.Goal.class);
+assertCovered(ScriptExamples.probes(), Probe.class, ControlPlaneProbe.ShellProbe.class);
         assertCovered(ScriptExamples.queries(), HostQuery.class, ControlPlaneQuery.class);
     }
 

@@ -1,8 +1,9 @@
-package dev.runbook.api.action;
+package dev.runbook.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.SecretText;
 import java.time.Duration;
@@ -45,7 +46,7 @@ class TextEditTest {
                 new LineEdit(true, line, none, none, slow, none, false, false),
                 new BlockEdit(line, "<", ">", slow, none, false, false))) {
             assertThatThrownBy(() -> ScopedValue.where(EvaluationGuard.CPU_LIMIT, Duration.ofMillis(50))
-                            .call(() -> edit.predictText("a".repeat(60))))
+                            .call(() -> edit.apply("a".repeat(60), "x")))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageStartingWith("the regular expression (.*a){20}b needs more than");
         }
@@ -64,7 +65,7 @@ class TextEditTest {
     }
 
     private static void assertConverges(TextEdit edit, String before, String after) {
-        assertThat(edit.predictText(before)).contains(after);
-        assertThat(edit.predictText(after)).contains(after);
+        assertThat(edit.apply(before, edit.text().toString())).isEqualTo(after);
+        assertThat(edit.apply(after, edit.text().toString())).isEqualTo(after);
     }
 }

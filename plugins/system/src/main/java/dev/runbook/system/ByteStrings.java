@@ -1,4 +1,4 @@
-package dev.runbook.api.action;
+package dev.runbook.system;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -23,15 +23,8 @@ final class ByteStrings {
     }
 
     /** Returns a modifiable list of the lines. */
-    static List<String> split(byte[] content, Pattern line) {
-        return line.matcher(new String(content, StandardCharsets.ISO_8859_1))
-                .results()
-                .map(MatchResult::group)
-                .collect(Collectors.toCollection(ArrayList::new));
-    }
-
-    static byte[] join(List<String> lines) {
-        return String.join("", lines).getBytes(StandardCharsets.ISO_8859_1);
+    static List<String> split(String content, Pattern line) {
+        return line.matcher(content).results().map(MatchResult::group).collect(Collectors.toCollection(ArrayList::new));
     }
 
     static String terminate(String line) {

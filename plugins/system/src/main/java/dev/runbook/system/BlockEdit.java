@@ -1,7 +1,11 @@
-package dev.runbook.api.action;
+package dev.runbook.system;
 
+import dev.runbook.api.action.PythonPattern;
+import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.StoredName;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,7 +28,13 @@ public record BlockEdit(
         return (text.toString().isEmpty() ? "remove" : "set") + " the block `" + beginMarker + "`";
     }
 
+    /** Regular expressions match bytes, as in Ansible, and a file keeps its encoding. */
     @Override
+    public Charset charset() {
+        return StandardCharsets.ISO_8859_1;
+    }
+
+    /** Throws an IllegalArgumentException if the edit is invalid for every file. */
     public void validate() {
         var _ = compileAnchor();
         var markers = beginMarker + endMarker;
@@ -40,7 +50,7 @@ public record BlockEdit(
     }
 
     @Override
-    public byte[] apply(byte[] content, String revealed) {
+    public String apply(String content, String revealed) {
         var lines = ByteStrings.split(content, ByteStrings.ANY_LINE);
         int begin = findMarker(lines, beginMarker);
         int end = findMarker(lines, endMarker);
@@ -66,7 +76,7 @@ public record BlockEdit(
             block.append('\n');
         }
         lines.add(position, usesCrLf ? block.toString().replaceAll("\r?\n", "\r\n") : block.toString());
-        return ByteStrings.join(lines);
+        return String.join("", lines);
     }
 
     /** Returns the last line with the marker, or -1. An editor may have converted or removed its line break. */

@@ -1,8 +1,12 @@
-package dev.runbook.api.action;
+package dev.runbook.system;
 
+import dev.runbook.api.action.PythonPattern;
+import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.StoredName;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +37,13 @@ public record LineEdit(
                         .orElse("remove the line " + line);
     }
 
+    /** Regular expressions match bytes, as in Ansible, and a file keeps its encoding. */
     @Override
+    public Charset charset() {
+        return StandardCharsets.ISO_8859_1;
+    }
+
+    /** Throws an IllegalArgumentException if the edit is invalid for every file. */
     public void validate() {
         var pattern = regexp.map(PythonPattern::new);
         var _ = compileAnchor();
@@ -49,7 +59,12 @@ public record LineEdit(
     }
 
     @Override
-    public byte[] apply(byte[] content, String revealed) {
+    public boolean writesText() {
+        return isPresent;
+    }
+
+    @Override
+    public String apply(String content, String revealed) {
         var lines = ByteStrings.split(content, ByteStrings.UNIX_LINE);
         var line = ByteStrings.encode(revealed);
         var pattern = regexp.map(PythonPattern::new);
@@ -59,21 +74,23 @@ public record LineEdit(
                         .<Predicate<String>>map(part -> other -> other.contains(part)));
         var copies = findCopies(lines, line);
         if (!isPresent && selector.isEmpty()) {
-            return ByteStrings.join(IntStream.range(0, lines.size())
-                    .filter(index -> !copies.get(index))
-                    .mapToObj(lines::get)
-                    .toList());
+            return String.join(
+                    "",
+                    IntStream.range(0, lines.size())
+                            .filter(index -> !copies.get(index))
+                            .mapToObj(lines::get)
+                            .toList());
         }
         if (!isPresent) {
             var _ = guard(pattern, () -> lines.removeIf(selector.orElseThrow()));
-            return ByteStrings.join(lines);
+            return String.join("", lines);
         }
         int selected = selector.map(test -> guard(pattern, () -> findLine(lines, test, usesFirstMatch)))
                 .orElse(-1);
         boolean isInPlace = selected < 0 ? !copies.isEmpty() : copies.get(selected);
         if (isInPlace && !expandsReferences && line.contains("\n")) {
             // Such a text equals no single line, so Ansible's rules would add it again in every run.
-            return ByteStrings.join(lines);
+            return String.join("", lines);
         }
         if (selected < 0) {
             addUnlessPresent(lines, line);
@@ -83,7 +100,7 @@ public record LineEdit(
         } else {
             lines.set(selected, ByteStrings.terminate(line));
         }
-        return ByteStrings.join(lines);
+        return String.join("", lines);
     }
 
     private static <T> T guard(Optional<PythonPattern> pattern, Supplier<T> searches) {

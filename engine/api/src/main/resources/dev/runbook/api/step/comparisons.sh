@@ -1,32 +1,32 @@
-# The queries of PathComparisons.java. If one fails, the step stays in the plan.
+# The queries of PathComparison.java. If one fails, the step stays in the plan.
 
-system_print_encoded_file() { # path maximum-bytes
+compare_print_encoded_file() { # path maximum-bytes
     [ -f "$1" ] && [ "$(stat -L -c %s -- "$1")" -le "$2" ] && base64 <"$1"
 }
 
 # A write replaces a symbolic link, so a link is never up to date.
-system_print_destination_hash() { # path name-in-directory
+compare_print_destination_hash() { # path name-in-directory
     [ ! -d "$1" ] || set -- "$1/$2"
     [ -f "$1" ] && [ ! -L "$1" ] && timeout 30 sha256sum <"$1"
 }
 
 # Prints the distinct lines that a command prints for the paths in a directory. Like rb_walk_tree, it skips retained
 # files and does not follow links.
-system_summarize_tree() { # directory command...
+compare_summarize_tree() { # directory command...
     cd -P -- "$1" || return 1
     shift
     { timeout 30 find . -mindepth 1 -name '.runbook-*' -prune -o -exec "$@" {} + </dev/null || echo failed; } | sort -u
 }
 
-system_print_tree_attributes() { # directory
-    system_summarize_tree "$1" stat -c '%f %u %g'
+compare_print_tree_attributes() { # directory
+    compare_summarize_tree "$1" stat -c '%f %u %g'
 }
 
 # Prints the attributes of the copied paths, provided that rb_copy_entry would write none of them.
-system_print_copy_attributes() { # source target keep|replace
+compare_print_copy_attributes() { # source target keep|replace
     [ -d "$2" ] || return 1
     # shellcheck disable=SC2016 # expanded by the inner shell
-    system_summarize_tree "$1" sh -c '
+    compare_summarize_tree "$1" sh -c '
         target=$1 if_exists=$2
         shift 2
         for path; do
