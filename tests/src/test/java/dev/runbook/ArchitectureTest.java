@@ -13,6 +13,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.PluginAction;
 import dev.runbook.transport.shell.wire.RemoteProcessChannel;
 import java.nio.file.Files;
 import java.util.List;
@@ -24,8 +26,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.runbook.api.action.Action;
-import dev.runbook.api.action.PluginAction;
 
 /** Enforces the dependency rules between packages, and the boundary between the engine and its plugins. */
 class ArchitectureTest {
@@ -92,16 +92,27 @@ class ArchitectureTest {
     }
 
     /** Safeguards read effects, so that they also apply to the actions of plugins. */
-@Test
-void limitsTheClassesOfTheRuntimeThatNameConcreteActions() {
-var names = ALL.that(resideInAPackage("dev.runbook.runtime..")).stream()
-.filter(type -> type.getDirectDependenciesFromSelf().stream().map(Dependency::getTargetClass).anyMatch(target -> target.isAssignableTo(Action.class) && target.getPackageName().startsWith("dev.runbook.api") && !target.isEquivalentTo(Action.class) && !target.isEquivalentTo(PluginAction.class)))
-.map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""));
-assertThat(names).containsOnly("CommandOutputRegistrar", "PlanFormatter", "RollbackRestartScheduler", "StepRollbackActions", "WithheldAction");
-}
+    @Test
+    void limitsTheClassesOfTheRuntimeThatNameConcreteActions() {
+        var names = ALL.that(resideInAPackage("dev.runbook.runtime..")).stream()
+                .filter(type -> type.getDirectDependenciesFromSelf().stream()
+                        .map(Dependency::getTargetClass)
+                        .anyMatch(target -> target.isAssignableTo(Action.class)
+                                && target.getPackageName().startsWith("dev.runbook.api")
+                                && !target.isEquivalentTo(Action.class)
+                                && !target.isEquivalentTo(PluginAction.class)))
+                .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""));
+        assertThat(names)
+                .containsOnly(
+                        "CommandOutputRegistrar",
+                        "PlanFormatter",
+                        "RollbackRestartScheduler",
+                        "StepRollbackActions",
+                        "WithheldAction");
+    }
 
-@Test
-void forbidsEngineFromDependingOnPluginsOrCommandLine() {
+    @Test
+    void forbidsEngineFromDependingOnPluginsOrCommandLine() {
         noClasses()
                 .that()
                 .resideInAnyPackage(ENGINE)

@@ -69,8 +69,9 @@ public final class RecordArbitraries {
                         PathAttributes.PRIVATE_FILE);
             // This action contains another action, so the recursion has to end here.
             case "DeferredRestartAction" -> of(SystemdUnitAction.class).map(undo -> new DeferredRestartAction(3, undo));
-            case "TextEdit" -> Arbitraries.of(expandOpenInterface(type).toList()).flatMap(RecordArbitraries::arbitraryRecord);
-default -> type.isSealed() ? arbitrarySubtype(type) : arbitraryRecord(type);
+            case "TextEdit" ->
+                Arbitraries.of(expandOpenInterface(type).toList()).flatMap(RecordArbitraries::arbitraryRecord);
+            default -> type.isSealed() ? arbitrarySubtype(type) : arbitraryRecord(type);
         };
     }
 

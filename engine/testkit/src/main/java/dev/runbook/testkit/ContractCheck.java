@@ -32,6 +32,7 @@ import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,7 +47,6 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /** Runs the scenarios of one {@link StepContract}. */
 final class ContractCheck {
@@ -305,7 +305,12 @@ final class ContractCheck {
                 .values();
         contract.secrets.forEach((name, value) -> require(
                 stored.stream().noneMatch(text -> text.contains(value)), "no journal may contain the secret " + name));
-contract.files.forEach((path, content) -> require(!contract.privateFiles.contains(path) || content.lines().filter(line -> !contract.steps.contains(line.replaceAll("^\\W+|\\W+$", ""))).noneMatch(line -> stored.stream().anyMatch(text -> text.contains(line))), "no plan or journal may contain a line of the private file " + path));
+        contract.files.forEach((path, content) -> require(
+                !contract.privateFiles.contains(path)
+                        || content.lines()
+                                .filter(line -> !contract.steps.contains(line.replaceAll("^\\W+|\\W+$", "")))
+                                .noneMatch(line -> stored.stream().anyMatch(text -> text.contains(line))),
+                "no plan or journal may contain a line of the private file " + path));
     }
 
     private void checkSimulation(
@@ -339,9 +344,9 @@ contract.files.forEach((path, content) -> require(!contract.privateFiles.contain
     /** Puts the real host into its initial state, and describes that state. */
     private Map<String, String> reset() throws Exception {
         directory.reset();
-for (var path : contract.privateFiles) {
-Files.setPosixFilePermissions(directory.root().resolve(path), PosixFilePermissions.fromString("rw-------"));
-}
+        for (var path : contract.privateFiles) {
+            Files.setPosixFilePermissions(directory.root().resolve(path), PosixFilePermissions.fromString("rw-------"));
+        }
 
         if (contract.external.isPresent()) {
             contract.external.get().reset();

@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.Set;
 
 /**
  * Checks steps on a real and on a simulated host, with any test framework:
@@ -50,7 +50,7 @@ public final class StepContract {
     final String steps;
     final Map<String, String> files = new TreeMap<>();
     final Set<String> privateFiles = new TreeSet<>();
- final Map<String, String> secrets = new TreeMap<>();
+    final Map<String, String> secrets = new TreeMap<>();
     Catalog catalog = Catalog.installed();
     Change change = Change.ONCE;
     Optional<ExternalState> external = Optional.empty();

@@ -43,7 +43,8 @@ public abstract class FileActionContract extends NodeContract {
         assertThat(((HostQueryResult.PathInfo) query(new HostQuery.FileStatQuery(path + "/inner"))).attributes())
                 .isEqualTo(fileAttributes("2755"));
         assertRefused(
-                new PathAction(path + "/none", new PathAction.Attributes(ExpectedPath.FILE_OR_DIRECTORY)).withMode("0750"),
+                new PathAction(path + "/none", new PathAction.Attributes(ExpectedPath.FILE_OR_DIRECTORY))
+                        .withMode("0750"),
                 "does not exist");
     }
 
@@ -95,11 +96,10 @@ public abstract class FileActionContract extends NodeContract {
     void handlesSpecialCharactersInFileNames() throws Exception {
         var odd = directory() + "/" + NAME_WITH_SPECIAL_CHARACTERS;
         assertDone(new FileAction.CreateDirectory(odd, fileAttributes("0700")));
-        var create =
-                createFileAction(odd + "/-n", "it's\n$HOME `id`\n\n");
-assertDone(create);
-assertDone(compensationFor(create));
-assertDone(create, new FileAction.MovePath(odd, odd + "2"));
+        var create = createFileAction(odd + "/-n", "it's\n$HOME `id`\n\n");
+        assertDone(create);
+        assertDone(compensationFor(create));
+        assertDone(create, new FileAction.MovePath(odd, odd + "2"));
         assertThat(read(odd + "2/-n")).isEqualTo("it's\n$HOME `id`\n\n");
         assertThat(query(new HostQuery.DirectoryListingQuery(directory())))
                 .isEqualTo(new HostQueryResult.NameList(List.of(NAME_WITH_SPECIAL_CHARACTERS + "2")));
@@ -108,10 +108,10 @@ assertDone(create, new FileAction.MovePath(odd, odd + "2"));
     @Test
     void createsFileWithoutOverwritingExistingFile() throws Exception {
         var create = createFileAction(directory() + "/file", "text\n");
-assertDone(create);
-assertAlreadyDone(createFileAction(directory() + "/file", "text\n"));
-assertDone(compensationFor(create));
-assertThat(exists(directory() + "/file")).isFalse();
+        assertDone(create);
+        assertAlreadyDone(createFileAction(directory() + "/file", "text\n"));
+        assertDone(compensationFor(create));
+        assertThat(exists(directory() + "/file")).isFalse();
         createFile(directory() + "/file", "of another program");
         assertRefused(create, "different content");
         assertThat(read(directory() + "/file")).isEqualTo("of another program");
@@ -122,7 +122,7 @@ assertThat(exists(directory() + "/file")).isFalse();
         createFile(directory() + "/file", "old\n");
         var replace = replaceFileAction("old\n", "new\n");
         assertDone(replace);
-assertDone(replace);
+        assertDone(replace);
         assertThat(read(directory() + "/file")).isEqualTo("new\n");
         assertThat(read(directory() + "/kept.before")).isEqualTo("old\n");
         assertDone(compensationFor(replace));
@@ -137,7 +137,7 @@ assertDone(replace);
         createFile(directory() + "/staged", "new\n");
         var place = PathAction.install(directory() + "/staged", directory() + "/file");
         assertDone(place);
-assertDone(place);
+        assertDone(place);
         assertThat(read(directory() + "/file")).isEqualTo("new\n");
         assertThat(read(directory() + "/staged.before")).isEqualTo("old\n");
         assertDone(compensationFor(place));
@@ -195,7 +195,7 @@ assertDone(place);
         var link = PathAction.install(directory() + "/staged/l", etc + "/l");
         assertDone(file);
         assertDone(link);
-assertDone(link);
+        assertDone(link);
         assertThat(read(directory() + "/staged/it's.before")).isEqualTo("old\n");
         assertUnpacked(etc);
         assertDone(compensationFor(link));
@@ -219,7 +219,9 @@ assertDone(link);
     }
 
     protected PathAction replaceFileAction(String before, String after) {
-return PathAction.write(directory() + "/file", SecretText.of(after)).expecting(Hashes.sha256(before)).retainingOriginalAt(directory() + "/kept");
+        return PathAction.write(directory() + "/file", SecretText.of(after))
+                .expecting(Hashes.sha256(before))
+                .retainingOriginalAt(directory() + "/kept");
     }
 
     @Test

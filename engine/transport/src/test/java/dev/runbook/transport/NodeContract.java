@@ -2,29 +2,29 @@ package dev.runbook.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.LongStream;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.SecretText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import dev.runbook.api.action.WriteOptions;
-import java.util.Objects;
-import java.util.stream.Stream;
-import dev.runbook.api.action.PathAction;
-import dev.runbook.api.model.SecretText;
-import java.util.IdentityHashMap;
-import java.util.Map;
 
 /**
  * The base class of the tests that every {@code Node} implementation must pass. Provides a locked host and an empty
@@ -83,7 +83,12 @@ public abstract class NodeContract {
     }
 
     protected List<ActionResult> executeWithEpoch(long epoch, Action... actions) {
-        var batch = new ActionBatch(RUN, epoch, LongStream.range(number, number + actions.length).boxed().toList(), Stream.of(actions).map(this::nameRecord).toList(), List.of(actions));
+        var batch = new ActionBatch(
+                RUN,
+                epoch,
+                LongStream.range(number, number + actions.length).boxed().toList(),
+                Stream.of(actions).map(this::nameRecord).toList(),
+                List.of(actions));
         number += actions.length;
         var reported = new ArrayList<ActionResult>();
         var result = node.execute(batch, new ActionListener() {
@@ -159,14 +164,15 @@ public abstract class NodeContract {
     }
 
     protected Action[] compensationFor(Action action) {
- var undo = switch (action.rollbackStrategy()) {
+        var undo = switch (action.rollbackStrategy()) {
             case RollbackStrategy.CompensatingActions(var actions) -> actions.toArray(Action[]::new);
             case RollbackStrategy.NoOpRollback _,
                     RollbackStrategy.PermanentChange _,
-                    RollbackStrategy.UnsupportedRollback _ -> new Action[0]; };
-var record = nameRecord(action);
-Stream.of(undo).forEach(each -> records.put(each, record));
-return undo;
+                    RollbackStrategy.UnsupportedRollback _ -> new Action[0];
+        };
+        var record = nameRecord(action);
+        Stream.of(undo).forEach(each -> records.put(each, record));
+        return undo;
     }
 
     /** Asserts that the action and its compensation both succeed and are idempotent. */

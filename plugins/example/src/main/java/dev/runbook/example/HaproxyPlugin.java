@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 
 /** Adds the step types {@code ini-value} and {@code haproxy-server}, which docs/how-to/write-a-step-type.md explains. */
-
 public final class HaproxyPlugin implements Plugin {
     @Override
     public int apiVersion() {
@@ -68,7 +67,7 @@ public final class HaproxyPlugin implements Plugin {
         @Override
         public StepPlan plan(Parameters parameters, StepContext context) {
             var state = parameters.state().name().toLowerCase(Locale.ROOT);
-            
+
             return StepPlan.PlannedActions.of(
                     List.of(new ServerAction.SetState(parameters.socket(), parameters.server(), state)));
         }

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.Objects;
 
 /** Changes the administrative state of a server through HAProxy's runtime API. */
-
 sealed interface ServerAction extends PluginAction {
     ShellScript SCRIPT = ShellScript.of(ServerAction.class, "haproxy.sh");
 
@@ -26,7 +25,7 @@ sealed interface ServerAction extends PluginAction {
      * Records the state of a server, and then sets it.
      *
      * @param state {@code ready}, {@code drain} or {@code maint}
-     
+     *
      */
     @StoredName("haproxy.set-state")
     record SetState(String socket, String server, String state) implements ServerAction {

@@ -3,12 +3,12 @@ package dev.runbook.cli.differential;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.system.BlockEdit;
-import dev.runbook.system.LineEdit;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.model.FileMode;
 import dev.runbook.api.model.SecretText;
+import dev.runbook.system.BlockEdit;
+import dev.runbook.system.LineEdit;
 import dev.runbook.transport.shell.script.ShellLibrary;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,11 +70,11 @@ class FileModulesDifferentialTest {
                             has("backrefs"),
                             has("firstmatch"));
             if (edit instanceof LineEdit line) {
-line.validate();
-} else {
-((BlockEdit) edit).validate();
-}
-return edit.apply(content, edit.text().toString());
+                line.validate();
+            } else {
+                ((BlockEdit) edit).validate();
+            }
+            return edit.apply(content, edit.text().toString());
         }
 
         /** A documented difference: Ansible may join the new line to a last line that has no line break. */

@@ -2,6 +2,7 @@ package dev.runbook.cli.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import dev.runbook.cli.terminal.ExitCode;
 
 /** Tests that the example's {@code ini-value} step gets from the engine what the shipped file steps get. */
 @Tag("slow")
@@ -66,23 +66,27 @@ class PluginFileStepTest {
                 .runId();
         Files.createFile(directory.resolve("disk/fixed"));
 
-        run("second", "resume", id, "--yes", "--from-node", "a", "-i", inventory).expect(ExitCode.DONE);
+        run("second", "resume", id, "--yes", "--from-node", "a", "-i", inventory)
+                .expect(ExitCode.DONE);
 
         var file = directory.resolve("disk/app.ini");
         assertThat(file).hasContent("[a]\nport = 81\npassword = correct-horse\n");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
         for (var stored : List.of(saved, directory.resolve("second/runs/" + id + "/journal.jsonl"))) {
             assertThat(stored).content().doesNotContain("correct-horse");
         }
     }
 
     private String writeRunbook(String steps) throws IOException {
-        return Files.writeString(directory.resolve("runbook.yml"), "hosts: a\nsteps:\n" + steps).toString();
+        return Files.writeString(directory.resolve("runbook.yml"), "hosts: a\nsteps:\n" + steps)
+                .toString();
     }
 
     private CliResult run(String controller, String... arguments) {
         var jar = CliRunner.home().resolve("plugins/example/target/runbook-example.jar");
         return new CliRunner(directory.resolve(controller))
-                .run(Stream.concat(Stream.of(arguments), Stream.of("--plugin", jar.toString())).toList());
+                .run(Stream.concat(Stream.of(arguments), Stream.of("--plugin", jar.toString()))
+                        .toList());
     }
 }

@@ -3,6 +3,7 @@ package dev.runbook.api.action;
 import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.api.model.TextParseException;
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -16,7 +17,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
-import java.nio.charset.StandardCharsets;
 
 /**
  * A regular expression with the meaning that Python's module {@code re} gives to a pattern of bytes. All searched and

@@ -3,7 +3,6 @@ package dev.runbook.transport.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.StandardCopyOption;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
@@ -31,6 +30,7 @@ import dev.runbook.transport.shell.wire.HostTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
@@ -28,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import dev.runbook.api.action.PathAction;
 
 /** Contract tests for all shell-based nodes. The node runs locally, so the tests can inspect its files directly. */
 @Timeout(60)

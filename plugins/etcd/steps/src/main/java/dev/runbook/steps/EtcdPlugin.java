@@ -7,6 +7,7 @@ import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.steps.backup.BackupPkiStep;
 import dev.runbook.steps.backup.RestoreDrillStep;
 import dev.runbook.steps.backup.SnapshotStep;
+import dev.runbook.steps.certificates.CertificateReplacement;
 import dev.runbook.steps.certificates.RenewCertificatesStep;
 import dev.runbook.steps.checks.PostRestoreCheckStep;
 import dev.runbook.steps.checks.PreflightStep;
@@ -48,7 +49,6 @@ import dev.runbook.steps.upgrade.StageManifestsStep;
 import dev.runbook.steps.upgrade.SwitchManifestsStep;
 import dev.runbook.steps.upgrade.UpgradeEtcdStep;
 import java.util.List;
-import dev.runbook.steps.certificates.CertificateReplacement;
 
 /** The step types for etcd and the Kubernetes control plane. */
 public final class EtcdPlugin implements Plugin {

@@ -2,7 +2,6 @@ package dev.runbook.steps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.LongStream;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.NodeUnreachableException;
@@ -37,20 +36,21 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.util.IdentityHashMap;
-import java.util.Objects;
 
 /** Tests backing up, losing and restoring a host's files, using a real local shell. */
 class PkiRoundTripTest {
@@ -60,7 +60,7 @@ class PkiRoundTripTest {
 
     private final Map<Action, String> records = new IdentityHashMap<>();
 
-@TempDir
+    @TempDir
     private Path temporary;
 
     private Path host = Path.of("/nonexistent");
@@ -131,13 +131,18 @@ class PkiRoundTripTest {
     }
 
     private String nameRecord(Action action) {
-records.putIfAbsent(action, "1." + (records.size() + 1));
-return Objects.requireNonNull(records.get(action));
-}
+        records.putIfAbsent(action, "1." + (records.size() + 1));
+        return Objects.requireNonNull(records.get(action));
+    }
 
-private List<ActionResult> execute(List<Action> actions) {
-var numbers = LongStream.range(number, number + actions.size()).boxed().toList();
-var batch = new ActionBatch(SamplePlans.RUN.id(), 1, numbers, actions.stream().map(this::nameRecord).toList(), actions);
+    private List<ActionResult> execute(List<Action> actions) {
+        var numbers = LongStream.range(number, number + actions.size()).boxed().toList();
+        var batch = new ActionBatch(
+                SamplePlans.RUN.id(),
+                1,
+                numbers,
+                actions.stream().map(this::nameRecord).toList(),
+                actions);
         number += actions.size();
         return node.execute(batch, (_, _) -> {}).results();
     }
@@ -209,7 +214,7 @@ var batch = new ActionBatch(SamplePlans.RUN.id(), 1, numbers, actions.stream().m
         for (var action : actions.reversed()) {
             if (action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var compensations)) {
                 undoActions.addAll(compensations);
-compensations.forEach(undo -> records.put(undo, nameRecord(action)));
+                compensations.forEach(undo -> records.put(undo, nameRecord(action)));
             }
         }
         assertThat(execute(undoActions)).hasSize(undoActions.size()).allMatch(ActionResult::succeeded);

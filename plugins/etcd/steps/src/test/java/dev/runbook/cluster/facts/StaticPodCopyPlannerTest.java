@@ -3,6 +3,7 @@ package dev.runbook.cluster.facts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import dev.runbook.api.action.PathAction;
 
 /**
  * Tests that a new host gets the additional static pods of the host whose configuration it copies, and that its API
@@ -102,7 +102,8 @@ class StaticPodCopyPlannerTest {
         assertThat(problems).isEmpty();
         assertThat(steps.getFirst().actionsOn("cp1")).map(Action::describe).doesNotContain("install " + PATH);
         assertThat(steps.getLast().actionsOn("cp1"))
-                .anyMatch(action -> action instanceof PathAction file && file.goal().toString().contains("kubeadm:apiserver-kubelet-client"))
+                .anyMatch(action -> action instanceof PathAction file
+                        && file.goal().toString().contains("kubeadm:apiserver-kubelet-client"))
                 .anyMatch(action -> action.command().containsAll(List.of("kubectl", "apply")))
                 .map(Action::describe)
                 .endsWith("install " + PATH, "wait until container kube-vip is running");

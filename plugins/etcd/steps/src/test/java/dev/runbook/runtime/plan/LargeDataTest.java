@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.runbook.api.action.PathAction;
 
 /** Tests that plans allow enough time to restore gigabytes of data. */
 class LargeDataTest {
@@ -189,7 +189,8 @@ class LargeDataTest {
     }
 
     private static Stream<String> retainedPaths(Action action) {
-        if (action instanceof PathAction file) { return file.options().findRetainedPath().stream();
+        if (action instanceof PathAction file) {
+            return file.options().findRetainedPath().stream();
         }
         return action instanceof FileAction.MovePath move ? Stream.of(move.to()) : Stream.of();
     }

@@ -4,6 +4,7 @@ import static dev.runbook.controlplane.facts.FactEdits.editAllHosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.facts.PathFacts;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.FactEdits;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import dev.runbook.api.action.PathAction;
 
 /** Tests configuration paths that are symbolic links. A run must change the link's target and preserve the link. */
 class LinkedPathsTest {
@@ -45,7 +45,8 @@ class LinkedPathsTest {
     private static Stream<PathAction> fileReplacements(List<FileAction> actions) {
         return actions.stream()
                 .filter(PathAction.class::isInstance)
-                .map(PathAction.class::cast).filter(change -> change.describe().startsWith("edit "));
+                .map(PathAction.class::cast)
+                .filter(change -> change.describe().startsWith("edit "));
     }
 
     @Test
@@ -55,7 +56,8 @@ class LinkedPathsTest {
                 .singleElement()
                 .satisfies(edit -> {
                     assertThat(edit.path()).isEqualTo("/opt/config/etcd.conf");
-                    assertThat(edit.options().findRetainedPath()).contains("/opt/config/.runbook-" + RUN + "/etcd.conf.before");
+                    assertThat(edit.options().findRetainedPath())
+                            .contains("/opt/config/.runbook-" + RUN + "/etcd.conf.before");
                 });
     }
 
@@ -68,9 +70,7 @@ class LinkedPathsTest {
         var live = "/etc/kubernetes/manifests/etcd.yaml";
         var actions = planRestoreFileActions(
                 withLinks(SampleFacts.stacked(), Map.of(live, "/opt/manifests/etcd.yaml")), "restore.yml", "cp1");
-        assertThat(fileReplacements(actions))
-                .extracting(PathAction::path)
-                .containsExactly("/opt/manifests/etcd.yaml");
+        assertThat(fileReplacements(actions)).extracting(PathAction::path).containsExactly("/opt/manifests/etcd.yaml");
         assertThat(actions)
                 .contains(new FileAction.MovePath(live, "/etc/kubernetes/runbook-" + RUN + "/manifests/etcd.yaml"));
     }

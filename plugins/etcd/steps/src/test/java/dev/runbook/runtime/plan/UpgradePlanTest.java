@@ -52,7 +52,8 @@ class UpgradePlanTest {
         var plan = SamplePlans.requirePlan(plans.planBundled(
                 "restore-before-upgrade.yml", plans.snapshotInput(), "version=3.5.16", createBinariesInput()));
 
-        assertThat(actions(plan, "upgrade-etcd", "etcd1")).anyMatch(action -> action.describe().startsWith("install /"));
+        assertThat(actions(plan, "upgrade-etcd", "etcd1"))
+                .anyMatch(action -> action.describe().startsWith("install /"));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static dev.runbook.controlplane.facts.FactEdits.editAllHosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.controlplane.facts.DataDirectoryFacts;
 import dev.runbook.controlplane.facts.FactEdits;
 import dev.runbook.controlplane.facts.SampleFacts;
@@ -14,7 +15,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import dev.runbook.api.action.PathAction;
 
 /** Tests that the shipped runbook switches a member to the restored WAL, wherever the WAL directory is located. */
 class WalDirectoryPlanTest {
@@ -53,7 +53,9 @@ class WalDirectoryPlanTest {
                 .singleElement()
                 .satisfies(edit -> {
                     assertThat(((PathAction) edit).path()).isEqualTo(file);
-                    assertThat(((PathAction.Text) ((PathAction) edit).goal()).content().toString())
+                    assertThat(((PathAction.Text) ((PathAction) edit).goal())
+                                    .content()
+                                    .toString())
                             .contains(
                                     "ETCD_DATA_DIR=" + WORK + "/new\n",
                                     "ETCD_WAL_DIR=/wal/.runbook-" + SamplePlans.RUN.id() + "/new\n");

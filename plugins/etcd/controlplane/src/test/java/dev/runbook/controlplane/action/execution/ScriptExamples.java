@@ -15,6 +15,7 @@ import dev.runbook.api.action.RebootHost;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.UnitImpact;
@@ -55,8 +56,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import dev.runbook.api.action.TextEdit;
-
 
 /** Provides at least one example of every action, probe and query type. */
 final class ScriptExamples {
@@ -97,23 +96,30 @@ final class ScriptExamples {
 
     private ScriptExamples() {}
 
-private record Append(SecretText text) implements TextEdit {
-@Override
-public String describe() { return "append"; }
+    private record Append(SecretText text) implements TextEdit {
+        @Override
+        public String describe() {
+            return "append";
+        }
 
-@Override
-public String apply(String content, String revealed) { return content + revealed; }
-}
+        @Override
+        public String apply(String content, String revealed) {
+            return content + revealed;
+        }
+    }
 
     static List<Action> actions() {
         return List.of(
                 new FileAction.CreateDirectory("/var/lib/runbook/runs/r1/kept", PathAttributes.PRIVATE_DIRECTORY),
                 new FileAction.RemoveEmptyDirectory("/var/lib/runbook/runs/r1/kept"),
                 new FileAction.MovePath("/var/lib/etcd", "/var/lib/etcd.old"),
-                PathAction.write("/etc/a file", SecretText.of("it's\ntwo lines\n")).expecting(WriteOptions.MISSING),
-PathAction.write("/etc/conf", SecretText.of("new\n")).expecting("0".repeat(64)).retainingOriginalAt("/var/kept/conf"),
-PathAction.install("/etc/.run/conf", "/etc/conf"),
-new FileAction.ExtractDirectory("/var/files.tar", "/etc/etcd"),
+                PathAction.write("/etc/a file", SecretText.of("it's\ntwo lines\n"))
+                        .expecting(WriteOptions.MISSING),
+                PathAction.write("/etc/conf", SecretText.of("new\n"))
+                        .expecting("0".repeat(64))
+                        .retainingOriginalAt("/var/kept/conf"),
+                PathAction.install("/etc/.run/conf", "/etc/conf"),
+                new FileAction.ExtractDirectory("/var/files.tar", "/etc/etcd"),
                 new FileAction.ExtractFiles("/var/files.tar", List.of("/etc/a b", "/etc/c"), "/etc/.run/files"),
                 new TransferAction.SendFile(Path.of("/tmp/snap.db"), "/var/snap.db", 20_512, "1".repeat(64), FILE),
                 new FileAction.RemoveUploadedFile("/var/lib/etcd.runbook-r1/snapshot.db"),
@@ -209,8 +215,9 @@ new FileAction.ExtractDirectory("/var/files.tar", "/etc/etcd"),
                                 new TerminationTimeout("kube-apiserver", Duration.ofSeconds(40))),
                         Duration.ofSeconds(30),
                         ActionExecutionPhase.FORWARD),
-                PathAction.remove( "/etc/old.conf"),
-                new PathAction("/etc/app.conf", new PathAction.Attributes(ExpectedPath.FILE_OR_DIRECTORY)).withAttributes(PRIVATE),
+                PathAction.remove("/etc/old.conf"),
+                new PathAction("/etc/app.conf", new PathAction.Attributes(ExpectedPath.FILE_OR_DIRECTORY))
+                        .withAttributes(PRIVATE),
                 new FileAction.SetFileAttributes(
                         "/var/lib/etcd", PathAttributes.PRIVATE_DIRECTORY, Optional.of("/var/lib/etcd.old")),
                 PathAction.write("/etc/key", TOKEN).withAttributes(PRIVATE),
@@ -241,16 +248,24 @@ new FileAction.ExtractDirectory("/var/files.tar", "/etc/etcd"),
                                 List.of(new ControlPlaneProbe.MetricThreshold("alarms == 0", true))),
                         MINUTE,
                         ActionExecutionPhase.FORWARD),
-                new PathAction("/usr/local/bin", new PathAction.Upload(TransferAction.toPathInRunDirectory("r1", "upload-4"), "tool", 3, "ab".repeat(32))),
-PathAction.directory("/opt/releases/2"),
-PathAction.link("/opt/current", "releases/2"),
-new PathAction("/run/flag", new PathAction.Touch()).withAttributes(PRIVATE),
-new PathAction("/srv", new PathAction.TreeAttributes()).withAttributes(RequestedFileAttributes.parse(Optional.of("go-w"), Optional.of("app"), Optional.empty())),
-new PathAction("/etc/b", new PathAction.Copy("/etc/a", "a", false, Optional.empty(), false)).withAttributes(PRIVATE).keepingExisting(true),
-PathAction.edit("/etc/b", new Append(TOKEN)),
-new FileAction.RestorePath("/run/flag"),
-new FileAction.ArchiveRetainedPaths(List.of("1.1", "1.2", "2.1")),
-                new TransferAction.RelayFile("ca", "/srv/key", TransferAction.toPathInRunDirectory("r1", "upload-23"), MINUTE),
+                new PathAction(
+                        "/usr/local/bin",
+                        new PathAction.Upload(
+                                TransferAction.toPathInRunDirectory("r1", "upload-4"), "tool", 3, "ab".repeat(32))),
+                PathAction.directory("/opt/releases/2"),
+                PathAction.link("/opt/current", "releases/2"),
+                new PathAction("/run/flag", new PathAction.Touch()).withAttributes(PRIVATE),
+                new PathAction("/srv", new PathAction.TreeAttributes())
+                        .withAttributes(RequestedFileAttributes.parse(
+                                Optional.of("go-w"), Optional.of("app"), Optional.empty())),
+                new PathAction("/etc/b", new PathAction.Copy("/etc/a", "a", false, Optional.empty(), false))
+                        .withAttributes(PRIVATE)
+                        .keepingExisting(true),
+                PathAction.edit("/etc/b", new Append(TOKEN)),
+                new FileAction.RestorePath("/run/flag"),
+                new FileAction.ArchiveRetainedPaths(List.of("1.1", "1.2", "2.1")),
+                new TransferAction.RelayFile(
+                        "ca", "/srv/key", TransferAction.toPathInRunDirectory("r1", "upload-23"), MINUTE),
                 new TransferAction.DownloadUrl(
                         new CommandOptions.HttpRequest(
                                 SecretText.of("https://example.com/a"), Map.of("Token", TOKEN), Optional.empty()),
@@ -261,12 +276,15 @@ new FileAction.ArchiveRetainedPaths(List.of("1.1", "1.2", "2.1")),
                         List.of("-q"),
                         Map.of(),
                         MINUTE),
-                new PathAction("/opt", new PathAction.Archive(
-                        "/opt/a",
-                        new ExtractionOptions(List.of(), List.of("*.md"), List.of("--strip=1")),
-                        Optional.empty(),
-                        "abc",
-                        MINUTE)).withAttributes(PRIVATE));
+                new PathAction(
+                                "/opt",
+                                new PathAction.Archive(
+                                        "/opt/a",
+                                        new ExtractionOptions(List.of(), List.of("*.md"), List.of("--strip=1")),
+                                        Optional.empty(),
+                                        "abc",
+                                        MINUTE))
+                        .withAttributes(PRIVATE));
     }
 
     private static MembershipAction.EtcdctlConnection clusterAccess(EtcdTool.EtcdBinary etcdctl) {

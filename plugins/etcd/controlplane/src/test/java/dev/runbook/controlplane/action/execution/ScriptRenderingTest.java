@@ -6,6 +6,7 @@ import dev.runbook.GoldenFiles;
 import dev.runbook.LocalBinaries;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.api.model.Secrets;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import dev.runbook.api.action.PathAction;
 
 class ScriptRenderingTest {
     private static String renderAllExamples() {
@@ -58,8 +58,13 @@ class ScriptRenderingTest {
     @Test
     void providesExampleForEveryActionProbeAndQueryType() {
         assertCovered(ScriptExamples.actions(), Action.class, ControlPlaneAction.class);
-        assertCovered(ScriptExamples.actions().stream().flatMap(action -> action instanceof PathAction change ? Stream.of(change.goal()) : Stream.empty()).toList(), PathAction.Goal.class);
-assertCovered(ScriptExamples.probes(), Probe.class, ControlPlaneProbe.ShellProbe.class);
+        assertCovered(
+                ScriptExamples.actions().stream()
+                        .flatMap(action ->
+                                action instanceof PathAction change ? Stream.of(change.goal()) : Stream.empty())
+                        .toList(),
+                PathAction.Goal.class);
+        assertCovered(ScriptExamples.probes(), Probe.class, ControlPlaneProbe.ShellProbe.class);
         assertCovered(ScriptExamples.queries(), HostQuery.class, ControlPlaneQuery.class);
     }
 
