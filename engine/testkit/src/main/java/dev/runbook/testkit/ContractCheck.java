@@ -4,6 +4,7 @@ import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.ConfirmationPrompt;
+import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.formats.json.JsonRecordMapper;
@@ -24,6 +25,7 @@ import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.JournalCodec;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.plan.Plan;
+import dev.runbook.simulator.SimulatedNode;
 import dev.runbook.simulator.prove.ScenarioRunner;
 import dev.runbook.testkit.StepContract.Change;
 import dev.runbook.testkit.StepContract.RemoteHost;
@@ -137,6 +139,12 @@ final class ContractCheck {
             host.writeFile(directory.root() + "/.placeholder", "");
             host.removeFile(directory.root() + "/.placeholder");
             initialFiles.forEach(host::writeFile);
+            for (var name : contract.privateFiles) {
+                var path = directory.root().resolve(name).toString();
+                ((SimulatedNode) host)
+                        .fileSystem()
+                        .putEntry(path, host.readFile(path).orElseThrow(), PathAttributes.PRIVATE_FILE);
+            }
             host.state().putAll(initialState);
         };
         if (contract.comparesSimulation) {

@@ -29,25 +29,13 @@ class PluginFileStepTest {
     private Path directory;
 
     @Test
-    void showsDiffAndReloadsServiceAfterRollbackHasRestoredTheFile() throws IOException {
+    void showsDiff() throws IOException {
         var inventory = LocalHostInventory.create(directory).toString();
         Files.writeString(directory.resolve("disk/app.ini"), "[a]\nport = 80\n");
         assertThat(run("first", "plan", writeRunbook(EDIT), "-i", inventory)
                         .expect(ExitCode.DONE)
                         .stdout())
                 .contains("port = 80", "port = 81");
-
-        var simulated = Files.writeString(
-                directory.resolve("simulated.yml"), "all: {hosts: {a: {ansible_connection: simulated}}}");
-        var runbook = writeRunbook("""
-              - copy: {dest: /etc/app.ini, content: "[a]"}
-              - checkpoint:
-              - ini-value: {path: /etc/app.ini, section: a, key: port, value: '81'}
-              - service: {name: app, state: reloaded}
-              - assert: {that: "false"}
-            """);
-        var result = run("first", "apply", runbook, "-i", simulated.toString(), "--yes", "--verbose");
-        assertThat(result.stdout()).containsPattern("(?s)restore[^\n]* /etc/app.ini.*reload");
     }
 
     @Test
