@@ -8,10 +8,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.PluginAction;
 import dev.runbook.transport.shell.wire.RemoteProcessChannel;
 import java.nio.file.Files;
 import java.util.List;
@@ -86,6 +89,26 @@ class ArchitectureTest {
                                 .map(other -> "dev.runbook." + other)
                                 .toArray(String[]::new))
                         .check(LIBRARIES));
+    }
+
+    /** Safeguards read effects, so that they also apply to the actions of plugins. */
+    @Test
+    void limitsTheClassesOfTheRuntimeThatNameConcreteActions() {
+        var names = ALL.that(resideInAPackage("dev.runbook.runtime..")).stream()
+                .filter(type -> type.getDirectDependenciesFromSelf().stream()
+                        .map(Dependency::getTargetClass)
+                        .anyMatch(target -> target.isAssignableTo(Action.class)
+                                && target.getPackageName().startsWith("dev.runbook.api")
+                                && !target.isEquivalentTo(Action.class)
+                                && !target.isEquivalentTo(PluginAction.class)))
+                .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""));
+        assertThat(names)
+                .containsOnly(
+                        "CommandOutputRegistrar",
+                        "PlanFormatter",
+                        "RollbackRestartScheduler",
+                        "StepRollbackActions",
+                        "WithheldAction");
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.ConfirmationPrompt;
+import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.formats.json.JsonRecordMapper;
@@ -24,6 +25,7 @@ import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.JournalCodec;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.plan.Plan;
+import dev.runbook.simulator.SimulatedNode;
 import dev.runbook.simulator.prove.ScenarioRunner;
 import dev.runbook.testkit.StepContract.Change;
 import dev.runbook.testkit.StepContract.RemoteHost;
@@ -32,6 +34,7 @@ import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -136,6 +139,12 @@ final class ContractCheck {
             host.writeFile(directory.root() + "/.placeholder", "");
             host.removeFile(directory.root() + "/.placeholder");
             initialFiles.forEach(host::writeFile);
+            for (var name : contract.privateFiles) {
+                var path = directory.root().resolve(name).toString();
+                ((SimulatedNode) host)
+                        .fileSystem()
+                        .putEntry(path, host.readFile(path).orElseThrow(), PathAttributes.PRIVATE_FILE);
+            }
             host.state().putAll(initialState);
         };
         if (contract.comparesSimulation) {
@@ -304,6 +313,12 @@ final class ContractCheck {
                 .values();
         contract.secrets.forEach((name, value) -> require(
                 stored.stream().noneMatch(text -> text.contains(value)), "no journal may contain the secret " + name));
+        contract.files.forEach((path, content) -> require(
+                !contract.privateFiles.contains(path)
+                        || content.lines()
+                                .filter(line -> !contract.steps.contains(line.replaceAll("^\\W+|\\W+$", "")))
+                                .noneMatch(line -> stored.stream().anyMatch(text -> text.contains(line))),
+                "no plan or journal may contain a line of the private file " + path));
     }
 
     private void checkSimulation(
@@ -337,6 +352,10 @@ final class ContractCheck {
     /** Puts the real host into its initial state, and describes that state. */
     private Map<String, String> reset() throws Exception {
         directory.reset();
+        for (var path : contract.privateFiles) {
+            Files.setPosixFilePermissions(directory.root().resolve(path), PosixFilePermissions.fromString("rw-------"));
+        }
+
         if (contract.external.isPresent()) {
             contract.external.get().reset();
         }

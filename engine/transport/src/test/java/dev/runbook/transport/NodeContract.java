@@ -3,19 +3,26 @@ package dev.runbook.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.SecretText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -67,8 +74,21 @@ public abstract class NodeContract {
     /** The byte counts from each transfer progress report. */
     protected final List<Long> transferredBytes = new CopyOnWriteArrayList<>();
 
+    /** An action shares its record with its repetitions and with the result of {@link #compensationFor}. */
+    private final Map<Action, String> records = new IdentityHashMap<>();
+
+    private String nameRecord(Action action) {
+        records.putIfAbsent(action, "1." + (records.size() + 1));
+        return Objects.requireNonNull(records.get(action));
+    }
+
     protected List<ActionResult> executeWithEpoch(long epoch, Action... actions) {
-        var batch = new ActionBatch(RUN, epoch, number, List.of(actions));
+        var batch = new ActionBatch(
+                RUN,
+                epoch,
+                LongStream.range(number, number + actions.length).boxed().toList(),
+                Stream.of(actions).map(this::nameRecord).toList(),
+                List.of(actions));
         number += actions.length;
         var reported = new ArrayList<ActionResult>();
         var result = node.execute(batch, new ActionListener() {
@@ -109,7 +129,11 @@ public abstract class NodeContract {
     }
 
     protected void createFile(String path, String content) {
-        assertDone(new FileAction.CreateFile(path, content, fileAttributes("0600"), directory() + "/aside"));
+        assertDone(createFileAction(path, content));
+    }
+
+    protected static PathAction createFileAction(String path, String content) {
+        return PathAction.write(path, SecretText.of(content)).withMode("0600").expecting(WriteOptions.MISSING);
     }
 
     protected void assertDone(Action... actions) {
@@ -139,13 +163,16 @@ public abstract class NodeContract {
                         fenced -> assertThat(fenced.failure().summary()).contains(messageParts));
     }
 
-    protected static Action[] compensationFor(Action action) {
-        return switch (action.rollbackStrategy()) {
+    protected Action[] compensationFor(Action action) {
+        var undo = switch (action.rollbackStrategy()) {
             case RollbackStrategy.CompensatingActions(var actions) -> actions.toArray(Action[]::new);
             case RollbackStrategy.NoOpRollback _,
                     RollbackStrategy.PermanentChange _,
                     RollbackStrategy.UnsupportedRollback _ -> new Action[0];
         };
+        var record = nameRecord(action);
+        Stream.of(undo).forEach(each -> records.put(each, record));
+        return undo;
     }
 
     /** Asserts that the action and its compensation both succeed and are idempotent. */

@@ -7,6 +7,7 @@ import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.steps.backup.BackupPkiStep;
 import dev.runbook.steps.backup.RestoreDrillStep;
 import dev.runbook.steps.backup.SnapshotStep;
+import dev.runbook.steps.certificates.CertificateReplacement;
 import dev.runbook.steps.certificates.RenewCertificatesStep;
 import dev.runbook.steps.checks.PostRestoreCheckStep;
 import dev.runbook.steps.checks.PreflightStep;
@@ -111,6 +112,6 @@ public final class EtcdPlugin implements Plugin {
 
     @Override
     public List<Class<?>> storedTypes() {
-        return List.of(ControlPlaneAction.class, ControlPlaneProbe.class);
+        return List.of(ControlPlaneAction.class, ControlPlaneProbe.class, CertificateReplacement.class);
     }
 }

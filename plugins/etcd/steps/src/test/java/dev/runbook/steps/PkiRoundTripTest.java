@@ -36,12 +36,15 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,6 +57,8 @@ class PkiRoundTripTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final NodeLockRequest CLAIM =
             new NodeLockRequest(SamplePlans.RUN.id(), 1, "me@here", SampleFacts.NOW);
+
+    private final Map<Action, String> records = new IdentityHashMap<>();
 
     @TempDir
     private Path temporary;
@@ -125,8 +130,19 @@ class PkiRoundTripTest {
                 .getLast();
     }
 
+    private String nameRecord(Action action) {
+        records.putIfAbsent(action, "1." + (records.size() + 1));
+        return Objects.requireNonNull(records.get(action));
+    }
+
     private List<ActionResult> execute(List<Action> actions) {
-        var batch = new ActionBatch(SamplePlans.RUN.id(), 1, number, actions);
+        var numbers = LongStream.range(number, number + actions.size()).boxed().toList();
+        var batch = new ActionBatch(
+                SamplePlans.RUN.id(),
+                1,
+                numbers,
+                actions.stream().map(this::nameRecord).toList(),
+                actions);
         number += actions.size();
         return node.execute(batch, (_, _) -> {}).results();
     }
@@ -198,6 +214,7 @@ class PkiRoundTripTest {
         for (var action : actions.reversed()) {
             if (action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var compensations)) {
                 undoActions.addAll(compensations);
+                compensations.forEach(undo -> records.put(undo, nameRecord(action)));
             }
         }
         assertThat(execute(undoActions)).hasSize(undoActions.size()).allMatch(ActionResult::succeeded);

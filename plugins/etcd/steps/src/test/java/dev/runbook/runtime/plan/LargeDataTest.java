@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
@@ -177,7 +178,7 @@ class LargeDataTest {
     }
 
     private static String classifyStartTimeoutAction(Action action) {
-        if (action instanceof FileAction.CreateFile file && file.content().contains("TimeoutStartSec=infinity")) {
+        if (action instanceof PathAction file && file.goal().toString().contains("TimeoutStartSec=infinity")) {
             return "lift";
         } else if (action instanceof FileAction.MovePath move && move.from().endsWith("runbook-hold.conf")) {
             return "limit";
@@ -188,8 +189,8 @@ class LargeDataTest {
     }
 
     private static Stream<String> retainedPaths(Action action) {
-        if (action instanceof FileAction.CreateFile file) {
-            return Stream.of(file.aside());
+        if (action instanceof PathAction file) {
+            return file.options().findRetainedPath().stream();
         }
         return action instanceof FileAction.MovePath move ? Stream.of(move.to()) : Stream.of();
     }

@@ -4,6 +4,7 @@ import static dev.runbook.controlplane.facts.FactEdits.editAllHosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.facts.PathFacts;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.FactEdits;
@@ -41,10 +42,11 @@ class LinkedPathsTest {
                 .toList();
     }
 
-    private static Stream<FileAction.ReplaceFile> fileReplacements(List<FileAction> actions) {
+    private static Stream<PathAction> fileReplacements(List<FileAction> actions) {
         return actions.stream()
-                .filter(FileAction.ReplaceFile.class::isInstance)
-                .map(FileAction.ReplaceFile.class::cast);
+                .filter(PathAction.class::isInstance)
+                .map(PathAction.class::cast)
+                .filter(change -> change.describe().startsWith("edit "));
     }
 
     @Test
@@ -54,7 +56,8 @@ class LinkedPathsTest {
                 .singleElement()
                 .satisfies(edit -> {
                     assertThat(edit.path()).isEqualTo("/opt/config/etcd.conf");
-                    assertThat(edit.kept()).isEqualTo("/opt/config/.runbook-" + RUN + "/etcd.conf.before");
+                    assertThat(edit.options().findRetainedPath())
+                            .contains("/opt/config/.runbook-" + RUN + "/etcd.conf.before");
                 });
     }
 
@@ -67,9 +70,7 @@ class LinkedPathsTest {
         var live = "/etc/kubernetes/manifests/etcd.yaml";
         var actions = planRestoreFileActions(
                 withLinks(SampleFacts.stacked(), Map.of(live, "/opt/manifests/etcd.yaml")), "restore.yml", "cp1");
-        assertThat(fileReplacements(actions))
-                .extracting(FileAction.ReplaceFile::path)
-                .containsExactly("/opt/manifests/etcd.yaml");
+        assertThat(fileReplacements(actions)).extracting(PathAction::path).containsExactly("/opt/manifests/etcd.yaml");
         assertThat(actions)
                 .contains(new FileAction.MovePath(live, "/etc/kubernetes/runbook-" + RUN + "/manifests/etcd.yaml"));
     }

@@ -4,6 +4,7 @@ import static dev.runbook.controlplane.facts.FactEdits.editAllHosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.controlplane.facts.DataDirectoryFacts;
 import dev.runbook.controlplane.facts.FactEdits;
 import dev.runbook.controlplane.facts.SampleFacts;
@@ -48,11 +49,13 @@ class WalDirectoryPlanTest {
         var file = "/etc/default/etcd";
         assertThat(planSwitchActions("/wal", FactEdits::asMountPoint))
                 .noneMatch(FileAction.MovePath.class::isInstance)
-                .filteredOn(FileAction.ReplaceFile.class::isInstance)
+                .filteredOn(action -> action.describe().startsWith("edit "))
                 .singleElement()
                 .satisfies(edit -> {
-                    assertThat(((FileAction.ReplaceFile) edit).path()).isEqualTo(file);
-                    assertThat(((FileAction.ReplaceFile) edit).content())
+                    assertThat(((PathAction) edit).path()).isEqualTo(file);
+                    assertThat(((PathAction.Text) ((PathAction) edit).goal())
+                                    .content()
+                                    .toString())
                             .contains(
                                     "ETCD_DATA_DIR=" + WORK + "/new\n",
                                     "ETCD_WAL_DIR=/wal/.runbook-" + SamplePlans.RUN.id() + "/new\n");
