@@ -51,7 +51,6 @@
     <commons-text.version>1.15.0</commons-text.version>
     <commons-exec.version>1.6.0</commons-exec.version>
     <httpcore.version>5.5.1</httpcore.version>
-    <cel.version>0.14.0</cel.version>
     <picocli.version>4.7.7</picocli.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jmustache.version>1.16</jmustache.version>
@@ -176,7 +175,7 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- CEL and gRPC depend on different versions of Protobuf and Guava. -->
+      <!-- jetcd and gRPC depend on different versions of Protobuf and Guava. -->
       <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
@@ -202,11 +201,6 @@
         <groupId>org.apache.httpcomponents.core5</groupId>
         <artifactId>httpcore5</artifactId>
         <version>${httpcore.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.cel</groupId>
-        <artifactId>cel</artifactId>
-        <version>${cel.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -16,28 +16,28 @@ inputs:
 
 steps:
   - name: Install certificates, configuration and manifests on a new kubeadm host
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     if_present: true
     prepare-control-plane:
-      address: '${{ has(vars.ip) ? vars.ip : "" }}'
-      allow: ${{ inputs.allow }}
+      address: '{{ ip | default("", true) }}'
+      allow: '{{ inputs.allow }}'
   - include: parts/prepare.yml
   - name: Prevent the new member from starting
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     stop-etcd:
   - name: Add the member as a learner with an empty data directory
     id: joined
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     add-member:
   - include: parts/join-member.yml
     with:
-      initial_cluster: ${{ steps.joined.initial_cluster }}
+      initial_cluster: '{{ steps.joined.initial_cluster }}'
   - name: Start the API server, controller-manager and scheduler of a new kubeadm host
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     if_present: true
     start-apiserver:
   - name: Label and taint the new control plane node
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     if_present: true
     mark-control-plane:
   - include: parts/verify-service.yml

@@ -22,16 +22,16 @@ steps:
   # The snapshot is taken from a follower to avoid adding load to the leader.
   - name: Write a snapshot to the store
     snapshot:
-      to: ${{ inputs.to }}
-      encrypt_to: ${{ inputs.encrypt_to }}
-      sign_with: ${{ inputs.sign_with }}
+      to: '{{ inputs.to }}'
+      encrypt_to: '{{ inputs.encrypt_to }}'
+      sign_with: '{{ inputs.sign_with }}'
   # A new machine also needs these files to run the cluster. The plan is rejected if a required file is missing.
   - name: Write every host's certificates, keys and configuration to the store
     hosts: etcd:kube_control_plane
     backup-pki:
-      to: ${{ inputs.to }}
-      encrypt_to: ${{ inputs.encrypt_to }}
-      sign_with: ${{ inputs.sign_with }}
+      to: '{{ inputs.to }}'
+      encrypt_to: '{{ inputs.encrypt_to }}'
+      sign_with: '{{ inputs.sign_with }}'
     timeout: 5m
   # The comparison runs last, so that the backup is saved even if the members differ.
   - include: parts/compare-members.yml

@@ -13,6 +13,6 @@ steps:
   # The snapshot is taken from a follower to avoid adding load to the leader.
   - name: Take a snapshot
     snapshot:
-      to: '${{ inputs.to.endsWith("/") ? inputs.to + "etcd-" + run.id + ".db" : inputs.to }}'
+      to: '{{ inputs.to + "etcd-" + run.id + ".db" if inputs.to.endswith("/") else inputs.to }}'
   # The comparison runs last, so that the backup is saved even if the members differ.
   - include: parts/compare-members.yml

@@ -19,24 +19,24 @@ steps:
   # The target version is downloaded or copied to every host before the first member is stopped.
   - name: Stage the earlier etcd version on every host
     stage-etcd:
-      version: ${{ inputs.version }}
-      binaries: ${{ inputs.binaries }}
-      retained_by: ${{ inputs.retained_by }}
-      image: ${{ inputs.image }}
-      allow: ${{ inputs.allow }}
+      version: '{{ inputs.version }}'
+      binaries: '{{ inputs.binaries }}'
+      retained_by: '{{ inputs.retained_by }}'
+      image: '{{ inputs.image }}'
+      allow: '{{ inputs.allow }}'
       purpose: downgrade
   - name: Lower the cluster version
     enable-downgrade:
-      version: ${{ inputs.version }}
+      version: '{{ inputs.version }}'
   - name: Downgrade the members
     upgrade-etcd:
-      version: ${{ inputs.version }}
-      image: ${{ inputs.image }}
+      version: '{{ inputs.version }}'
+      image: '{{ inputs.image }}'
   - name: Commit
     commit:
   # HashKV is compared only for databases up to 100 MB, because it blocks writes on the member.
   - name: Verify every member
     verify:
       members: quorum
-      version: ${{ inputs.version }}
+      version: '{{ inputs.version }}'
   - include: parts/verify-service.yml

@@ -23,8 +23,8 @@ steps:
   # The drill prefers a host without a member, then a follower's host. It runs with the lowest CPU and I/O weight.
   - name: Restore and verify the snapshot in a temporary cluster
     drill:
-      snapshot: ${{ inputs.snapshot }}
-      members: ${{ inputs.members }}
-      work_dir: ${{ inputs.work_dir }}
-      present: ${{ inputs.present }}
-      skip_hash_check: ${{ inputs.skip_hash_check }}
+      snapshot: '{{ inputs.snapshot }}'
+      members: '{{ inputs.members }}'
+      work_dir: '{{ inputs.work_dir }}'
+      present: '{{ inputs.present }}'
+      skip_hash_check: '{{ inputs.skip_hash_check }}'

@@ -12,7 +12,7 @@ inputs:
 steps:
   - name: Copy the binary to every host
     copy:
-      src: ${{ inputs.binary }}
-      dest: '/usr/local/bin/${{ inputs.binary.endsWith("etcdctl") ? "etcdctl" : "etcdutl" }}'
+      src: '{{ inputs.binary }}'
+      dest: '/usr/local/bin/{{ "etcdctl" if inputs.binary.endswith("etcdctl") else "etcdutl" }}'
       mode: "0755"
       owner: 0

@@ -14,7 +14,7 @@ hosts: etcd
 
 inputs_from: parts/prepare.yml
 inputs:
-  rule: {type: string, default: db_size > 0.5 * quota && db_in_use < 0.6 * db_size, description: 'CEL condition that selects the members to defragment. It can use db_size, db_in_use and quota, all in bytes'}
+  rule: {type: string, default: db_size > 0.5 * quota and db_in_use < 0.6 * db_size, description: 'Jinja condition that selects the members to defragment. It can use db_size, db_in_use and quota, all in bytes'}
   keep: {type: int, default: 1000, description: Number of revisions to keep when compacting}
   slow_disk: {type: bool, default: false, description: Allow members to pause for more than 7 s. The run then transfers leadership first and waits 30 s between members}
 
@@ -23,14 +23,14 @@ steps:
     id: history
     hosts: etcd:kube_control_plane
     compact:
-      keep: ${{ inputs.keep }}
-      allow: ${{ inputs.allow }}
+      keep: '{{ inputs.keep }}'
+      allow: '{{ inputs.allow }}'
   - name: Defragment
     defragment:
-      rule: ${{ inputs.rule }}
-      compacted: ${{ steps.history.compacts }}
-      slow_disk: ${{ inputs.slow_disk }}
-      allow: ${{ inputs.allow }}
+      rule: '{{ inputs.rule }}'
+      compacted: '{{ steps.history.compacts }}'
+      slow_disk: '{{ inputs.slow_disk }}'
+      allow: '{{ inputs.allow }}'
   # Monitoring relies on the alarm, so a scheduled run must not disarm it while the database is still nearly full.
   - name: Verify that enough space was freed to disarm the alarm
     when: steps.history.alarm

@@ -22,25 +22,25 @@ steps:
     hosts: etcd:kube_control_plane
     when: inputs.quota_mib > 0
     preflight:
-      allow: ${{ inputs.allow }}
+      allow: '{{ inputs.allow }}'
   - name: Compact all history
     id: history
     compact:
       keep: 0
       always: true
-      snapshot: ${{ inputs.snapshot }}
-      quota: ${{ inputs.quota_mib * 1048576 }}
-      allow: ${{ inputs.allow }}
+      snapshot: '{{ inputs.snapshot }}'
+      quota: '{{ inputs.quota_mib * 1048576 }}'
+      allow: '{{ inputs.allow }}'
   - name: Defragment
     defragment:
       rule: db_size > 0
       compacted: true
-      in_use: ${{ steps.history.in_use }}
-      slow_disk: ${{ inputs.slow_disk }}
-      allow: ${{ inputs.allow }}
+      in_use: '{{ steps.history.in_use }}'
+      slow_disk: '{{ inputs.slow_disk }}'
+      allow: '{{ inputs.allow }}'
   - name: Raise the quota
     when: inputs.quota_mib > 0
     restart-etcd:
       flags:
-        quota-backend-bytes: ${{ string(inputs.quota_mib * 1048576) }}
+        quota-backend-bytes: '{{ inputs.quota_mib * 1048576 }}'
   - include: parts/disarm.yml

@@ -19,70 +19,70 @@ inputs:
 steps:
   - name: Install certificates, configuration and manifests on the new host
     id: made
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     prepare-control-plane:
-      replaces: ${{ inputs.old_host }}
-      address: '${{ has(vars.ip) ? vars.ip : "" }}'
-      allow: ${{ inputs.allow }}
+      replaces: '{{ inputs.old_host }}'
+      address: '{{ ip | default("", true) }}'
+      allow: '{{ inputs.allow }}'
   - include: parts/prepare.yml
   - name: Prevent the new member from starting
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     stop-etcd:
   - name: Add the member as a learner with an empty data directory
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     add-member:
   - name: Start the member
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     start-etcd:
   - name: Promote the learner to a voting member
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     promote-member:
   - name: Verify every member
     verify: {etcd: true}
   - name: Start the new API server, controller-manager and scheduler
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     start-apiserver:
     allow: [{rule: RB108, reason: 'Writes through the new API server are replicated to the other members, so a rollback loses nothing.'}]
   # Updates an API server only if its --etcd-servers lists the members. With kubeadm, each API server uses only its local member.
   - name: Replace the old member in the other API servers' etcd endpoints
-    when: host.name != inputs.old_host && host.name != inputs.member
+    when: inventory_hostname != inputs.old_host and inventory_hostname != inputs.member
     if_present: true
     update-etcd-servers:
-      add: ${{ inputs.member }}
-      remove: ${{ inputs.old_host }}
-      allow: ${{ inputs.allow }}
+      add: '{{ inputs.member }}'
+      remove: '{{ inputs.old_host }}'
+      allow: '{{ inputs.allow }}'
   - name: Transfer leadership away from the old member
-    hosts: ${{ inputs.old_host }}
+    hosts: '{{ inputs.old_host }}'
     if_present: true
     move-leader:
   - name: Stop the old API server, controller-manager and scheduler
-    hosts: ${{ inputs.old_host }}
+    hosts: '{{ inputs.old_host }}'
     stop-apiserver:
     allow: [{rule: RB114, reason: The new host runs these components now.}]
   - name: Stop the old member
-    hosts: ${{ inputs.old_host }}
+    hosts: '{{ inputs.old_host }}'
     stop-etcd:
   # Checks the API endpoint, because its DNS name, load balancer or virtual IP address may have pointed only to the old host.
   - name: Verify that clients still reach the API
-    hosts: ${{ inputs.member }}
-    when: '!("endpoint-removed" in inputs.allow)'
+    hosts: '{{ inputs.member }}'
+    when: 'not ("endpoint-removed" in inputs.allow)'
     timeout: 1m
     wait-for:
-      url: https://${{ steps.made.endpoint }}/readyz
+      url: https://{{ steps.made.endpoint }}/readyz
   # A removed member cannot rejoin with its old data, so the following steps cannot be rolled back.
   - name: Commit
     commit:
     allow: [{rule: RB106, reason: Every member was verified. The only member that was stopped afterwards is being removed.}]
   - name: Remove the old member from the member list
     remove-member:
-      member: ${{ inputs.old_host }}
+      member: '{{ inputs.old_host }}'
     allow: [{rule: RB203, reason: One of the remaining members performs the removal.}]
   - name: Restart the kubelet on the old host
-    hosts: ${{ inputs.old_host }}
+    hosts: '{{ inputs.old_host }}'
     restart-kubelet:
   - name: Label and taint the new control plane node
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     mark-control-plane:
   - name: Verify the remaining members
-    when: host.name != inputs.old_host
+    when: inventory_hostname != inputs.old_host
     verify: {etcd: true, writes: true}

@@ -21,24 +21,24 @@ steps:
   - include: parts/prepare.yml
   # The member stays stopped until a later step starts it, even if the host reboots.
   - name: Stop the rejoining member
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     stop-etcd:
   # A learner has no vote, so quorum does not depend on it while it copies the data.
   - name: Add the member as a learner with an empty data directory
     id: joined
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     add-member: {old_data: move}
   # Restarting the kubelet resets its crash loop backoff, which could delay the member's start by up to 5 minutes.
   - name: Restart the kubelet on the member's host
-    when: host.name == inputs.member && "kube_control_plane" in host.groups
+    when: inventory_hostname == inputs.member and "kube_control_plane" in group_names
     if_present: true
     restart-kubelet:
   - include: parts/join-member.yml
     with:
-      initial_cluster: ${{ steps.joined.initial_cluster }}
+      initial_cluster: '{{ steps.joined.initial_cluster }}'
   # The API server's cache may hold objects that only the replaced data had, and no watch event would remove them.
   - name: Restart the API server, controller-manager and scheduler on the member's host
-    when: host.name == inputs.member && "kube_control_plane" in host.groups
+    when: inventory_hostname == inputs.member and "kube_control_plane" in group_names
     if_present: true
     restart-apiserver:
   - include: parts/verify-service.yml

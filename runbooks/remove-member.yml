@@ -19,29 +19,29 @@ inputs:
 steps:
   - include: parts/prepare.yml
     with:
-      allow: ${{ inputs.allow + ["member-not-in-inventory"] }}
+      allow: '{{ inputs.allow + ["member-not-in-inventory"] }}'
   # Transferring leadership avoids an election, which would interrupt writes.
   - name: Transfer leadership away from the member
-    when: host.name == inputs.member
+    when: inventory_hostname == inputs.member
     if_present: true
     move-leader:
   # Updates one API server at a time, and only if its --etcd-servers lists the members. With kubeadm, each API server uses only
   # its local member.
   - name: Remove the member from the API servers' etcd endpoints
     hosts: kube_control_plane
-    when: host.name != inputs.member
+    when: inventory_hostname != inputs.member
     if_present: true
     update-etcd-servers:
-      remove: ${{ inputs.member }}
-      allow: ${{ inputs.allow }}
+      remove: '{{ inputs.member }}'
+      allow: '{{ inputs.allow }}'
   # With kubeadm, the API server uses only its local member.
   - name: Stop the API server, controller-manager and scheduler on the member's host
-    when: host.name == inputs.member && "kube_control_plane" in host.groups
+    when: inventory_hostname == inputs.member and "kube_control_plane" in group_names
     if_present: true
     stop-apiserver:
     allow: [{rule: RB114, reason: The API server on this host cannot work without its local member.}]
   - name: Stop the member
-    when: host.name == inputs.member
+    when: inventory_hostname == inputs.member
     stop-etcd:
   # A removed member cannot rejoin with its old data, so the following steps cannot be rolled back.
   - name: Commit
@@ -49,19 +49,19 @@ steps:
   - name: Remove the member from the member list
     id: removed
     remove-member:
-      member: ${{ inputs.member }}
+      member: '{{ inputs.member }}'
   # No member restarts, because a systemd unit reads --initial-cluster at its next start. Static pods are skipped because an edit would restart them,
   # and etcd ignores the flag once it has data.
   - name: Update the member list in the remaining systemd units
-    when: host.name != inputs.member
+    when: inventory_hostname != inputs.member
     patch-manifest:
       units_only: true
       flags:
-        initial-cluster: ${{ steps.removed.initial_cluster }}
+        initial-cluster: '{{ steps.removed.initial_cluster }}'
   - name: Restart the kubelet on the removed member's host
-    when: host.name == inputs.member && "kube_control_plane" in host.groups
+    when: inventory_hostname == inputs.member and "kube_control_plane" in group_names
     if_present: true
     restart-kubelet:
   - name: Verify the remaining members
-    when: host.name != inputs.member
+    when: inventory_hostname != inputs.member
     verify: {etcd: true, writes: true}

@@ -26,18 +26,18 @@ steps:
   - name: Run pre-flight checks on every node
     hosts: etcd:kube_control_plane
     preflight:
-      allow: ${{ inputs.allow }}
+      allow: '{{ inputs.allow }}'
   - name: Renew the certificates
     id: certificates
     renew-certificates:
-      days: ${{ inputs.days }}
-      within_days: ${{ inputs.within_days }}
-      ca_keys: ${{ inputs.ca_keys }}
-      except: ${{ inputs.except }}
-      sans: ${{ inputs.sans }}
+      days: '{{ inputs.days }}'
+      within_days: '{{ inputs.within_days }}'
+      ca_keys: '{{ inputs.ca_keys }}'
+      except: '{{ inputs.except }}'
+      sans: '{{ inputs.sans }}'
   - name: Restart the members
     hosts: etcd
-    when: steps.certificates.renewed && !steps.certificates.outage
+    when: steps.certificates.renewed and not steps.certificates.outage
     restart-etcd:
   # With expired certificates there is no working state to roll back to, so a failure on one host must not roll back the hosts that
   # have recovered.
@@ -63,7 +63,7 @@ steps:
     restart-static-pods:
   # The restart-apiserver step has already restarted the kubelets on its hosts.
   - name: Restart the remaining kubelets that have a new certificate
-    when: steps.certificates.kubelet && !(steps.certificates.renewed && "kube_control_plane" in host.groups)
+    when: steps.certificates.kubelet and not (steps.certificates.renewed and "kube_control_plane" in group_names)
     if_present: true
     restart-kubelet:
   - name: Verify that the kubelets reach the API

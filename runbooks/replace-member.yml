@@ -17,17 +17,17 @@ inputs:
 steps:
   - include: parts/prepare.yml
     with:
-      allow: ${{ inputs.allow + ["member-not-in-inventory"] }}
+      allow: '{{ inputs.allow + ["member-not-in-inventory"] }}'
   - name: Prevent the new member from starting
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     stop-etcd:
   # The lost member is removed first, because etcd refuses to add a member while a voting member is unreachable.
   - name: Remove the lost member and add the new member as a learner
     id: joined
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     add-member:
-      replaces: ${{ inputs.old_member }}
+      replaces: '{{ inputs.old_member }}'
   - include: parts/join-member.yml
     with:
-      initial_cluster: ${{ steps.joined.initial_cluster }}
+      initial_cluster: '{{ steps.joined.initial_cluster }}'
   - include: parts/verify-service.yml

@@ -19,9 +19,9 @@ steps:
   # An isolated etcd process applies the entries. The result must match what the controller has predicted from the log.
   - name: Replay the write-ahead log onto the snapshot
     replay:
-      snapshot: ${{ inputs.snapshot }}
-      point: ${{ inputs.until }}
-      to: ${{ inputs.to }}
-      allow: ${{ inputs.allow }}
-      skip_hash_check: ${{ inputs.skip_hash_check }}
-      work_dir: ${{ inputs.work_dir }}
+      snapshot: '{{ inputs.snapshot }}'
+      point: '{{ inputs.until }}'
+      to: '{{ inputs.to }}'
+      allow: '{{ inputs.allow }}'
+      skip_hash_check: '{{ inputs.skip_hash_check }}'
+      work_dir: '{{ inputs.work_dir }}'

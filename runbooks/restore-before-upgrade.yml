@@ -26,36 +26,36 @@ steps:
   - name: Run pre-flight checks on every node
     hosts: etcd:kube_control_plane
     preflight:
-      snapshot: ${{ inputs.snapshot }}
+      snapshot: '{{ inputs.snapshot }}'
       version_change: true
-      allow: ${{ inputs.allow }}
+      allow: '{{ inputs.allow }}'
   - name: Stage the earlier manifests and their images on every host
     id: earlier
     hosts: etcd:kube_control_plane
     stage-manifests:
-      from: '${{ inputs.manifests != "" ? inputs.manifests : inputs.version != "" ? "current" : "backup" }}'
-      backup: ${{ inputs.snapshot }}
-      allow: ${{ inputs.allow }}
+      from: '{{ inputs.manifests if inputs.manifests != "" else "current" if inputs.version != "" else "backup" }}'
+      backup: '{{ inputs.snapshot }}'
+      allow: '{{ inputs.allow }}'
   - name: Stage the earlier etcd version on every host
     when: inputs.version != ""
     stage-etcd:
-      version: ${{ inputs.version }}
-      binaries: ${{ inputs.binaries }}
-      retained_by: ${{ inputs.retained_by }}
-      image: ${{ inputs.image }}
-      allow: ${{ inputs.allow }}
+      version: '{{ inputs.version }}'
+      binaries: '{{ inputs.binaries }}'
+      retained_by: '{{ inputs.retained_by }}'
+      image: '{{ inputs.image }}'
+      allow: '{{ inputs.allow }}'
       purpose: restore
   - name: Take a safety snapshot of the current cluster
     snapshot:
       if_possible: true
-      allow: ${{ inputs.allow }}
+      allow: '{{ inputs.allow }}'
   # The snapshot is restored with the tool of the etcd version that will run on the data.
   - name: Restore the snapshot to a new directory on every member
     restore:
-      snapshot: ${{ inputs.snapshot }}
-      skip_hash_check: ${{ inputs.skip_hash_check }}
-      version: '${{ inputs.version != "" ? inputs.version : steps.earlier.etcd_version }}'
-      image: '${{ inputs.version != "" ? inputs.image : steps.earlier.etcd_image }}'
+      snapshot: '{{ inputs.snapshot }}'
+      skip_hash_check: '{{ inputs.skip_hash_check }}'
+      version: '{{ inputs.version if inputs.version != "" else steps.earlier.etcd_version }}'
+      image: '{{ inputs.image if inputs.version != "" else steps.earlier.etcd_image }}'
   - include: parts/stop-control-plane.yml
   - name: Switch to the earlier manifests
     hosts: etcd:kube_control_plane
@@ -64,12 +64,12 @@ steps:
   - name: Switch to the earlier etcd version
     when: inputs.version != ""
     upgrade-etcd:
-      version: ${{ inputs.version }}
-      image: ${{ inputs.image }}
+      version: '{{ inputs.version }}'
+      image: '{{ inputs.image }}'
       stopped: true
   - include: parts/start-restored-members.yml
     with:
-      version: '${{ inputs.version != "" ? inputs.version : steps.earlier.etcd_version }}'
+      version: '{{ inputs.version if inputs.version != "" else steps.earlier.etcd_version }}'
   - include: parts/start-apiservers.yml
   # The API is already available. This step only reports problems, such as restored Node objects whose machines no longer exist.
   - name: Run post-restore checks

@@ -20,23 +20,23 @@ inputs:
 steps:
   - name: Install certificates, configuration and manifests on every host
     prepare-control-plane:
-      backup: ${{ inputs.backup }}
-      endpoint: ${{ inputs.endpoint }}
-      address: '${{ has(vars.ip) ? vars.ip : "" }}'
-      allow: ${{ inputs.allow }}
+      backup: '{{ inputs.backup }}'
+      endpoint: '{{ inputs.endpoint }}'
+      address: '{{ ip | default("") }}'
+      allow: '{{ inputs.allow }}'
   # These checks run during planning, against the state that the hosts will have after the previous step.
   - name: Run pre-flight checks on every node
     preflight:
-      snapshot: ${{ inputs.backup }}
-      allow: ${{ inputs.allow }}
+      snapshot: '{{ inputs.backup }}'
+      allow: '{{ inputs.allow }}'
   - name: Restore the snapshot for the new members
     id: restored
     restore:
-      snapshot: ${{ inputs.backup }}
+      snapshot: '{{ inputs.backup }}'
   - name: Write the full member list into every manifest
     patch-manifest:
       flags:
-        initial-cluster: ${{ steps.restored.initial_cluster }}
+        initial-cluster: '{{ steps.restored.initial_cluster }}'
   - include: parts/start-restored-members.yml
   - name: Update the objects that refer to the old hosts
     update-objects:

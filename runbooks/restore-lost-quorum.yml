@@ -22,8 +22,8 @@ steps:
   - name: Run pre-flight checks on every node
     hosts: etcd:kube_control_plane
     preflight:
-      snapshot: ${{ inputs.snapshot }}
-      allow: ${{ inputs.allow }}
+      snapshot: '{{ inputs.snapshot }}'
+      allow: '{{ inputs.allow }}'
   # Without quorum, the safety snapshot may fail. That is acceptable, because the salvaged snapshot has the same data and the old
   # data directories are retained.
   - name: Take a safety snapshot of the current cluster

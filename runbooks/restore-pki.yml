@@ -22,6 +22,6 @@ steps:
     service: {name: kubelet.service, state: stopped}
   - name: Restore the host files
     restore-pki:
-      from: ${{ inputs.from }}
-      allow: ${{ inputs.allow }}
+      from: '{{ inputs.from }}'
+      allow: '{{ inputs.allow }}'
     timeout: 5m

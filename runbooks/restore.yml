@@ -25,14 +25,14 @@ steps:
   - name: Run pre-flight checks on every node
     hosts: etcd:kube_control_plane
     preflight:
-      snapshot: ${{ inputs.snapshot }}
-      allow: ${{ inputs.allow }}
+      snapshot: '{{ inputs.snapshot }}'
+      allow: '{{ inputs.allow }}'
   # The snapshot is an additional copy outside the cluster. A rollback and `runbook revert RUN` use the data that the hosts retain.
   - name: Take a safety snapshot of the current cluster
     snapshot:
       if_possible: true
-      max_mb: ${{ inputs.safety_snapshot_max_mb }}
-      allow: ${{ inputs.allow }}
+      max_mb: '{{ inputs.safety_snapshot_max_mb }}'
+      allow: '{{ inputs.allow }}'
   - include: parts/replace-data.yml
   # The API is already available. This step only reports problems, such as restored Node objects whose machines no longer exist.
   - name: Run post-restore checks

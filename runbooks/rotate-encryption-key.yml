@@ -33,8 +33,8 @@ steps:
       # No checkpoint separates these two steps, so a resumed run rewrites the objects again before it removes a key.
       - name: Encrypt every object again
         reencrypt:
-          kubeconfig: ${{ inputs.kubeconfig }}
+          kubeconfig: '{{ inputs.kubeconfig }}'
       - name: Remove the old keys
         retire-encryption-keys:
-          backups: ${{ inputs.backups }}
+          backups: '{{ inputs.backups }}'
   - include: parts/verify-writes.yml

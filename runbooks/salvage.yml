@@ -21,9 +21,9 @@ steps:
   # recent data.
   - name: Create a snapshot from the most recent member data
     salvage:
-      to: ${{ inputs.to }}
-      data: ${{ inputs.data }}
-      copies_only: ${{ inputs.copies_only }}
-      survivor: ${{ inputs.survivor }}
-      work_dir: ${{ inputs.work_dir }}
-      database_only: ${{ inputs.database_only }}
+      to: '{{ inputs.to }}'
+      data: '{{ inputs.data }}'
+      copies_only: '{{ inputs.copies_only }}'
+      survivor: '{{ inputs.survivor }}'
+      work_dir: '{{ inputs.work_dir }}'
+      database_only: '{{ inputs.database_only }}'

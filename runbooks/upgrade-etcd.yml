@@ -30,20 +30,20 @@ steps:
   # The new version is downloaded or copied to every host before the first member is stopped.
   - name: Stage the new etcd version on every host
     stage-etcd:
-      version: ${{ inputs.version }}
-      binaries: ${{ inputs.binaries }}
-      retained_by: ${{ inputs.retained_by }}
-      image: ${{ inputs.image }}
-      allow: ${{ inputs.allow }}
+      version: '{{ inputs.version }}'
+      binaries: '{{ inputs.binaries }}'
+      retained_by: '{{ inputs.retained_by }}'
+      image: '{{ inputs.image }}'
+      allow: '{{ inputs.allow }}'
   - name: Upgrade the members
     upgrade-etcd:
-      version: ${{ inputs.version }}
-      image: ${{ inputs.image }}
+      version: '{{ inputs.version }}'
+      image: '{{ inputs.image }}'
   # The commit step follows immediately, because once all members are upgraded, only a downgrade can undo the upgrade.
   - name: Commit
     commit:
   # HashKV is compared only for databases up to 100 MB, because it blocks writes on the member.
   - name: Verify every member
     verify:
-      version: ${{ inputs.version }}
+      version: '{{ inputs.version }}'
   - include: parts/verify-service.yml

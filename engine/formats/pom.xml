@@ -10,7 +10,7 @@
   </parent>
   <artifactId>runbook-formats</artifactId>
   <name>runbook: formats</name>
-  <description>Readers and writers for YAML, JSON, CEL, age, zstd and SSH signatures.</description>
+  <description>Readers and writers for YAML, JSON, Jinja, age, zstd and SSH signatures.</description>
 
   <dependencies>
     <dependency>
@@ -32,10 +32,6 @@
     <dependency>
       <groupId>commons-io</groupId>
       <artifactId>commons-io</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.cel</groupId>
-      <artifactId>cel</artifactId>
     </dependency>
     <dependency>
       <groupId>io.airlift</groupId>

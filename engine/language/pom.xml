@@ -17,9 +17,5 @@
       <groupId>dev.runbook</groupId>
       <artifactId>runbook-inventory</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java</artifactId>
-    </dependency>
   </dependencies>
 </project>

@@ -12,21 +12,21 @@ inputs:
 
 vars:
   # HAProxy reports an error only as text, so any reply is a failure.
-  set_state: reply=$(echo "set server etcd/$0 state $1" | socat stdio ${{ inputs.socket }}) && echo "$reply" && [ -z "$reply" ]
+  set_state: reply=$(echo "set server etcd/$0 state $1" | socat stdio {{ inputs.socket }}) && echo "$reply" && [ -z "$reply" ]
 
 steps:
   - serial: 1
     block:
       - name: Take the member out of HAProxy
-        delegate_to: ${{ inputs.balancer }}
+        delegate_to: '{{ inputs.balancer }}'
         command:
-          argv: [sh, -c, '${{ vars.set_state }}', '${{ host.name }}', maint]
-          undo: [sh, -c, '${{ vars.set_state }}', '${{ host.name }}', ready]
+          argv: [sh, -c, '{{ set_state }}', '{{ inventory_hostname }}', maint]
+          undo: [sh, -c, '{{ set_state }}', '{{ inventory_hostname }}', ready]
       - restart-etcd: {flags: {snapshot-count: 20000}}
       - verify:
       - name: Put the member back
-        delegate_to: ${{ inputs.balancer }}
+        delegate_to: '{{ inputs.balancer }}'
         command:
-          argv: [sh, -c, '${{ vars.set_state }}', '${{ host.name }}', ready]
-          undo: [sh, -c, '${{ vars.set_state }}', '${{ host.name }}', maint]
+          argv: [sh, -c, '{{ set_state }}', '{{ inventory_hostname }}', ready]
+          undo: [sh, -c, '{{ set_state }}', '{{ inventory_hostname }}', maint]
       - checkpoint:

@@ -18,11 +18,11 @@ steps:
   - notify: Restart etcd
     block:
       - name: Install the CA certificate
-        copy: {src: '${{ inputs.pki }}/ca.crt', dest: /etc/etcd/pki/ca.crt, owner: root, mode: '0644'}
+        copy: {src: '{{ inputs.pki }}/ca.crt', dest: /etc/etcd/pki/ca.crt, owner: root, mode: '0644'}
       - name: Install the certificate of the member
-        copy: {src: '${{ inputs.pki }}/${{ host.name }}.crt', dest: /etc/etcd/pki/member.crt, owner: root, mode: '0644'}
+        copy: {src: '{{ inputs.pki }}/{{ inventory_hostname }}.crt', dest: /etc/etcd/pki/member.crt, owner: root, mode: '0644'}
       - name: Install the key of the member
-        copy: {src: '${{ inputs.pki }}/${{ host.name }}.key', dest: /etc/etcd/pki/member.key, owner: etcd, mode: '0600'}
+        copy: {src: '{{ inputs.pki }}/{{ inventory_hostname }}.key', dest: /etc/etcd/pki/member.key, owner: etcd, mode: '0600'}
       - name: Configure etcd
         template: {src: templates/etcd.env.j2, dest: /etc/default/etcd, owner: root, mode: '0644'}
   # On new hosts, the handler starts all members together, because no member is ready without a quorum.

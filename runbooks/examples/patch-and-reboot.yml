@@ -14,8 +14,8 @@ steps:
     block:
       - name: Drain the node
         command:
-          argv: [kubectl, '${{ vars.admin }}', drain, '${{ host.name }}', --ignore-daemonsets, --delete-emptydir-data]
-          undo: [kubectl, '${{ vars.admin }}', uncordon, '${{ host.name }}']
+          argv: [kubectl, '{{ admin }}', drain, '{{ inventory_hostname }}', --ignore-daemonsets, --delete-emptydir-data]
+          undo: [kubectl, '{{ admin }}', uncordon, '{{ inventory_hostname }}']
       # A rollback keeps the updates that were installed. The undo command only completes an interrupted installation.
       - name: Install updates
         timeout: 30m
@@ -27,6 +27,6 @@ steps:
       - verify: {api_server: true}
       - name: Uncordon the node
         command:
-          argv: [kubectl, '${{ vars.admin }}', uncordon, '${{ host.name }}']
-          undo: [kubectl, '${{ vars.admin }}', cordon, '${{ host.name }}']
+          argv: [kubectl, '{{ admin }}', uncordon, '{{ inventory_hostname }}']
+          undo: [kubectl, '{{ admin }}', cordon, '{{ inventory_hostname }}']
       - checkpoint:

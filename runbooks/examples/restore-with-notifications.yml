@@ -9,22 +9,22 @@ inputs:
   context: {type: string, default: management, description: kubectl context of the cluster that runs Argo CD}
 
 vars:
-  scale: kubectl --context=${{ inputs.context }} --namespace=argocd scale statefulset/argocd-application-controller --replicas
+  scale: kubectl --context={{ inputs.context }} --namespace=argocd scale statefulset/argocd-application-controller --replicas
 
 steps:
   - name: Announce the restore
     hosts: localhost
-    uri: {url: '${{ inputs.webhook }}', method: POST, body: '{"text": "etcd restore ${{ run.id }} is starting"}'}
+    uri: {url: '{{ inputs.webhook }}', method: POST, body: '{"text": "etcd restore {{ run.id }} is starting"}'}
     on_failure: continue
   - name: Pause GitOps
     hosts: localhost
-    command: {argv: [sh, -c, '${{ vars.scale }}=0'], undo: [sh, -c, '${{ vars.scale }}=1']}
+    command: {argv: [sh, -c, '{{ scale }}=0'], undo: [sh, -c, '{{ scale }}=1']}
   - include: restore
-    with: {snapshot: '${{ inputs.snapshot }}'}
+    with: {snapshot: '{{ inputs.snapshot }}'}
   - name: Resume GitOps
     hosts: localhost
-    command: {argv: [sh, -c, '${{ vars.scale }}=1'], undo: [sh, -c, '${{ vars.scale }}=0']}
+    command: {argv: [sh, -c, '{{ scale }}=1'], undo: [sh, -c, '{{ scale }}=0']}
   - verify:
 
 finally:
-  - uri: {url: '${{ inputs.webhook }}', method: POST, body: '{"text": "etcd restore ${{ run.id }}: ${{ run.outcome }}"}'}
+  - uri: {url: '{{ inputs.webhook }}', method: POST, body: '{"text": "etcd restore {{ run.id }}: {{ run.outcome }}"}'}

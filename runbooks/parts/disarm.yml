@@ -7,8 +7,8 @@ steps:
       etcd: false
       members: quorum
       metrics:
-        - db_size < 0.95 * quota && db_size + 1572864.0 < quota
+        - db_size < 0.95 * quota and db_size + 1572864.0 < quota
         - {condition: db_in_use < 0.8 * quota, warn: true}
   - name: Disarm the NOSPACE alarm and test a write
     disarm:
-      allow: ${{ inputs.allow }}
+      allow: '{{ inputs.allow }}'

@@ -8,10 +8,10 @@ inputs:
 
 steps:
   - name: Start the member
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     start-etcd:
   - name: Promote the learner to a voting member
-    hosts: ${{ inputs.member }}
+    hosts: '{{ inputs.member }}'
     promote-member:
   # No member restarts, because a systemd unit reads --initial-cluster at its next start. Static pods are skipped because an edit would restart them,
   # and etcd ignores the flag once it has data.
@@ -19,7 +19,7 @@ steps:
     patch-manifest:
       units_only: true
       flags:
-        initial-cluster: ${{ inputs.initial_cluster }}
+        initial-cluster: '{{ inputs.initial_cluster }}'
   # Checks that the members agree on the cluster ID, the leader and HashKV (up to 100 MB), and that no member is a learner.
   - name: Verify every member
     verify: {etcd: true}
@@ -29,8 +29,8 @@ steps:
     hosts: kube_control_plane
     if_present: true
     update-etcd-servers:
-      add: ${{ inputs.member }}
-      remove: ${{ inputs.old_member }}
-      allow: ${{ inputs.allow }}
+      add: '{{ inputs.member }}'
+      remove: '{{ inputs.old_member }}'
+      allow: '{{ inputs.allow }}'
   - name: Commit
     commit:

@@ -7,6 +7,6 @@ steps:
   - name: Run pre-flight checks on every node
     hosts: etcd:kube_control_plane
     preflight:
-      allow: ${{ inputs.allow }}
+      allow: '{{ inputs.allow }}'
   - name: Take a safety snapshot of the cluster
     snapshot:

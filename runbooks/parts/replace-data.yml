@@ -11,16 +11,16 @@ steps:
   - name: Restore the snapshot to a new directory on every member
     id: restored
     restore:
-      snapshot: ${{ inputs.snapshot }}
-      skip_hash_check: ${{ inputs.skip_hash_check }}
-      share: ${{ inputs.share }}
+      snapshot: '{{ inputs.snapshot }}'
+      skip_hash_check: '{{ inputs.skip_hash_check }}'
+      share: '{{ inputs.share }}'
   - include: stop-control-plane.yml
   # kubeadm writes partial member lists into the manifests. With the full list and the state "existing", a member that later loses
   # its data cannot start a new, empty cluster.
   - name: Write the full member list into every member's configuration
     patch-manifest:
       flags:
-        initial-cluster: ${{ steps.restored.initial_cluster }}
+        initial-cluster: '{{ steps.restored.initial_cluster }}'
         initial-cluster-state: existing
   - include: start-restored-members.yml
   - include: start-apiservers.yml

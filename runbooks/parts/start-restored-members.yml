@@ -13,4 +13,4 @@ steps:
   - name: Verify the restored cluster
     verify:
       etcd: true
-      version: ${{ inputs.version }}
+      version: '{{ inputs.version }}'

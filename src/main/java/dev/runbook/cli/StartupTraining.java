@@ -46,13 +46,13 @@ public final class StartupTraining {
           directory: {type: string, description: Where to write}
           release: {type: string, description: What to write}
         vars:
-          app: ${{ inputs.directory }}/${{ host.name }}
+          app: '{{ inputs.directory }}/{{ inventory_hostname }}'
         steps:
           - serial: 1
             block:
-              - file: {path: '${{ vars.app }}', state: directory, mode: '0755'}
-              - template: {src: app.tmpl, dest: '${{ vars.app }}/app.conf', mode: '0644'}
-              - copy: {src: app.tmpl, dest: '${{ vars.app }}/copy.conf'}
+              - file: {path: '{{ app }}', state: directory, mode: '0755'}
+              - template: {src: app.tmpl, dest: '{{ app }}/app.conf', mode: '0644'}
+              - copy: {src: app.tmpl, dest: '{{ app }}/copy.conf'}
               - command: {argv: ['true'], undo: ['true']}
                 when: inputs.release == "first"
               - command: {argv: [echo, ready], read_only: true}
@@ -90,7 +90,8 @@ public final class StartupTraining {
     }
 
     private static void applyToLocalShells(Path directory, String release) throws IOException, UsageException {
-        Files.writeString(directory.resolve("app.tmpl"), "host = ${{ host.name }}\nrelease = ${{ inputs.release }}\n");
+        Files.writeString(
+                directory.resolve("app.tmpl"), "host = {{ inventory_hostname }}\nrelease = {{ inputs.release }}\n");
         var request = RunbookTargetOptions.buildRequest(
                 Files.writeString(directory.resolve("runbook.yml"), RUNBOOK),
                 List.of(Files.writeString(directory.resolve("inventory.yml"), INVENTORY)),

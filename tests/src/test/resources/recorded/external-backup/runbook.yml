@@ -13,7 +13,7 @@ steps:
   # The snapshot is taken from a follower to avoid adding load to the leader.
   - name: Take a snapshot
     snapshot:
-      to: '${{ inputs.to.endsWith("/") ? inputs.to + "etcd-" + run.id + ".db" : inputs.to }}'
+      to: '{{ inputs.to + "etcd-" + run.id + ".db" if inputs.to.endswith("/") else inputs.to }}'
   # The comparison runs last, so that the backup is saved even if the members differ.
   - name: Compare the members
     if_present: true

@@ -24,22 +24,22 @@ steps:
   - name: Run pre-flight checks on every node
     hosts: etcd:kube_control_plane
     preflight:
-      snapshot: ${{ inputs.snapshot }}
-      allow: ${{ inputs.allow }}
+      snapshot: '{{ inputs.snapshot }}'
+      allow: '{{ inputs.allow }}'
   # The snapshot is an additional copy outside the cluster. A rollback and `runbook revert RUN` use the data that the hosts retain.
   - name: Take a safety snapshot of the current cluster
     snapshot:
       if_possible: true
-      max_mb: ${{ inputs.safety_snapshot_max_mb }}
-      allow: ${{ inputs.allow }}
+      max_mb: '{{ inputs.safety_snapshot_max_mb }}'
+      allow: '{{ inputs.allow }}'
   # The API is still available during this step. The restored data gets a new cluster token, so that members of the old cluster
   # cannot join the new cluster.
   - name: Restore the snapshot to a new directory on every member
     id: restored
     restore:
-      snapshot: ${{ inputs.snapshot }}
-      skip_hash_check: ${{ inputs.skip_hash_check }}
-      share: ${{ inputs.share }}
+      snapshot: '{{ inputs.snapshot }}'
+      skip_hash_check: '{{ inputs.skip_hash_check }}'
+      share: '{{ inputs.share }}'
   # The kubelets stay stopped until the members start, which avoids waiting for their 20 s directory scan. The grace period is
   # short because an API server waits for open watches until it is killed, and the restore discards in-flight writes anyway.
   - name: Stop every API server, controller-manager and scheduler
@@ -54,7 +54,7 @@ steps:
   - name: Write the full member list into every member's configuration
     patch-manifest:
       flags:
-        initial-cluster: ${{ steps.restored.initial_cluster }}
+        initial-cluster: '{{ steps.restored.initial_cluster }}'
         initial-cluster-state: existing
         snapshot-count: "9999"
   # Switching to the restored data only renames directories, so it needs no disk space and is easy to undo.
@@ -62,7 +62,7 @@ steps:
     command:
       argv: [sh, -c, "echo out of luck >&2; exit 3"]
       read_only: true
-    when: host.name == "cp3"
+    when: inventory_hostname == "cp3"
 
   - name: Switch every member to the restored data
     switch-data:

@@ -40,9 +40,9 @@ class ApplyOutputTest {
           - serial: 2
             block:
               - {name: Directory, file: {path: DIR, state: directory}}
-              - {name: Configure, copy: {dest: "DIR/${{ host.name }}.conf", content: "port 80"}}
+              - {name: Configure, copy: {dest: "DIR/{{ inventory_hostname }}.conf", content: "port 80"}}
               - {name: Never, when: "false", debug: {msg: never}}
-              - {name: Check, command: {argv: [test, "!", -e, "DIR/${{ host.name }}.broken"], read_only: true}}
+              - {name: Check, command: {argv: [test, "!", -e, "DIR/{{ inventory_hostname }}.broken"], read_only: true}}
               - checkpoint:
         """;
     private static final ApplyWorkflow.ApplySettings CONFIRMED = new ApplyWorkflow.ApplySettings(true, false, true);
@@ -106,8 +106,8 @@ class ApplyOutputTest {
         assertThat(apply("""
             hosts: web1,web2
             steps:
-              - command: {argv: ["true"], undo: [test, "${{ host.name }}", "=", web1]}
-              - copy: {dest: "DIR/${{ host.name }}.conf", content: "port 80"}
+              - command: {argv: ["true"], undo: [test, "{{ inventory_hostname }}", "=", web1]}
+              - copy: {dest: "DIR/{{ inventory_hostname }}.conf", content: "port 80"}
               - command: {argv: ["false"], read_only: true}
             """, CONFIRMED, ExitCode.STUCK)).contains("Recap: 1 changed (web2),", "1 rolled back (web1)");
     }

@@ -153,8 +153,8 @@ public class FaultsExternalTest {
     private static InjectedFault noSpaceFault() {
         return InjectedFault.inStep("the disk is full", "etcd2", PREPARE, "true", PREPARE, "o space left on device")
                 .withRunbook(text -> text.replace(
-                        "snapshot: ${{ inputs.snapshot }}\n      allow: ${{ inputs.allow }}",
-                        "snapshot: ${{ inputs.snapshot }}\n      allow: [no-space]"));
+                        "snapshot: '{{ inputs.snapshot }}'\n      allow: '{{ inputs.allow }}'",
+                        "snapshot: '{{ inputs.snapshot }}'\n      allow: [no-space]"));
     }
 
     /** Returns a fault that moves the data to a small disk before the run, and back to the original disk afterwards. */

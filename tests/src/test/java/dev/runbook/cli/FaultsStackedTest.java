@@ -36,7 +36,7 @@ public class FaultsStackedTest {
     static final String VERIFY = "Verify the restored cluster";
     private static final String EDIT = "Write the full member list into every member's configuration";
     private static final String SWITCH = "Switch every member to the restored data";
-    private static final String PARKED = "/etc/kubernetes/runbook-${{ run.id }}/manifests/etcd.yaml";
+    private static final String PARKED = "/etc/kubernetes/runbook-{{ run.id }}/manifests/etcd.yaml";
     private static final String MANIFESTS = "/etc/kubernetes/manifests/";
 
     private FaultTestHarness harness;
@@ -70,7 +70,7 @@ public class FaultsStackedTest {
                         "the path for the old data is taken",
                         "cp2",
                         SWITCH,
-                        "mkdir /var/lib/etcd.runbook-${{ run.id }}/old",
+                        "mkdir /var/lib/etcd.runbook-{{ run.id }}/old",
                         SWITCH,
                         "both /var/lib/etcd and /var/lib/etcd.runbook-"),
                 InjectedFault.inStep(

@@ -48,7 +48,7 @@ class FieldConfigurationsTest {
               interval: {type: string}
             steps:
               - patch-manifest:
-                  flags: {heartbeat-interval: "${{ inputs.interval }}"}
+                  flags: {heartbeat-interval: "{{ inputs.interval }}"}
             """);
         overrideExecStart(members, "/usr/bin/etcd --heartbeat-interval=150", "override.conf");
         try {

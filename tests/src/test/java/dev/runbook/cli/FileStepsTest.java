@@ -43,7 +43,7 @@ class FileStepsTest {
     void createFiles() throws IOException {
         host = Files.createDirectory(directory.resolve("host"));
         Files.writeString(directory.resolve("inventory.yml"), "all: {hosts: {h1: {ansible_connection: local}}}\n");
-        Files.writeString(directory.resolve("app.conf.tpl"), "${{ host.name }}\n");
+        Files.writeString(directory.resolve("app.conf.tpl"), "{{ inventory_hostname }}\n");
         Files.writeString(directory.resolve("motd"), "Welcome\nnew line\n");
         writeOnHost("motd", "Welcome\nold line\n", "rw-r--r--");
         writeOnHost("private", "confidential\n", "rw-------");

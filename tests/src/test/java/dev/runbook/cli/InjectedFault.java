@@ -67,7 +67,7 @@ public record InjectedFault(
               command:
                 argv: [sh, -c, "%s"]
                 read_only: true
-              when: host.name == "%s"
+              when: inventory_hostname == "%s"
             """.formatted(INJECTION, script.replace("\\", "\\\\").replace("\"", "\\\""), host);
     }
 

@@ -83,8 +83,8 @@ class PredictionTest {
         var now = KeyDump.of(members);
         var runbook = RunbookText.shipped("restore.yml")
                 .replace(
-                        "      share: ${{ inputs.share }}\n",
-                        "      share: ${{ inputs.share }}\n      bump: " + bump + "\n")
+                        "      share: '{{ inputs.share }}'\n",
+                        "      share: '{{ inputs.share }}'\n      bump: " + bump + "\n")
                 .writeTo(directory);
         program.run(members.applyArguments(runbook, LoginAccount.ROOT, "snapshot=" + snapshot))
                 .expect(ExitCode.DONE);

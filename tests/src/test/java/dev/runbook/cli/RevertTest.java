@@ -34,19 +34,19 @@ class RevertTest {
           restore: {type: bool, default: true}
         steps:
           - include: pause.yml
-            with: {message: 'pause ${{ inputs.context }} for ${{ inputs.patience }}'}
-          - debug: {msg: 'notify <${{ item }}>'}
-            loop: ${{ inputs.teams }}
+            with: {message: 'pause {{ inputs.context }} for {{ inputs.patience }}'}
+          - debug: {msg: 'notify <{{ item }}>'}
+            loop: '{{ inputs.teams }}'
           - include: restore
             when: inputs.restore
-            with: {snapshot: '${{ inputs.other != "" ? inputs.other : inputs.backup }}'}
+            with: {snapshot: '{{ inputs.other if inputs.other != "" else inputs.backup }}'}
         """;
 
     private static final String PAUSE = """
         inputs: {message: string}
         hosts: etcd
         steps:
-          - debug: {msg: '${{ inputs.message }}'}
+          - debug: {msg: '{{ inputs.message }}'}
         """;
 
     @TempDir

@@ -35,7 +35,7 @@ class RollingRestartStackedTest {
             inputs:
               count: {type: string}
             steps:
-              - patch-manifest: {flags: {max-wals: "${{ inputs.count }}"}}
+              - patch-manifest: {flags: {max-wals: "{{ inputs.count }}"}}
               - verify: {api_server: true}
             """);
         cluster.awaitHealthy();

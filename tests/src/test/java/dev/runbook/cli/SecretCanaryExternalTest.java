@@ -55,13 +55,13 @@ class SecretCanaryExternalTest {
           token: {type: secret}
           url: {type: string}
           checkpoint: {type: bool, default: false}
-        environment: {TOKEN: "${{ inputs.token }}"}
+        environment: {TOKEN: "{{ inputs.token }}"}
         probes:
           seen: {argv: [sh, -c, 'echo "probe saw $TOKEN"']}
         steps:
-          - copy: {dest: /etc/agent.key, content: "first: ${{ inputs.token }}", mode: "0600"}
-          - copy: {dest: /etc/agent.key, content: "second: ${{ inputs.token }}", mode: "0600"}
-          - copy: {dest: /root/temporary.key, content: "${{ inputs.token }}", mode: "0600"}
+          - copy: {dest: /etc/agent.key, content: "first: {{ inputs.token }}", mode: "0600"}
+          - copy: {dest: /etc/agent.key, content: "second: {{ inputs.token }}", mode: "0600"}
+          - copy: {dest: /root/temporary.key, content: "{{ inputs.token }}", mode: "0600"}
           - file: {path: /root/temporary.key, state: absent}
           - checkpoint:
             when: inputs.checkpoint
@@ -71,9 +71,9 @@ class SecretCanaryExternalTest {
               argv: [sh, -c, 'echo "out $TOKEN"; cat /etc/agent.key >&2; ps -eww -o args >/root/processes; sleep 0.5']
               undo: [sh, -c, 'echo "undo $TOKEN"; sleep 0.5']
           - uri:
-              url: ${{ inputs.url }}
-              headers: {Authorization: "Bearer ${{ inputs.token }}"}
-          - debug: "${{ probes.seen.stdout }}, ${{ steps.printed.stdout }}, ${{ steps.printed.stderr }}"
+              url: '{{ inputs.url }}'
+              headers: {Authorization: "Bearer {{ inputs.token }}"}
+          - debug: "{{ probes.seen.stdout }}, {{ steps.printed.stdout }}, {{ steps.printed.stderr }}"
         """;
     private static final String MASKED_OUTPUT = "probe saw ********, out ********, second: ********";
 

@@ -43,13 +43,13 @@ class SecretCanaryTest {
         probes:
           seen:
             argv: [sh, -c, 'echo "probe saw $TOKEN"']
-            environment: {TOKEN: "${{ inputs.token }}"}
+            environment: {TOKEN: "{{ inputs.token }}"}
         steps:
-          - copy: {dest: "${{ inputs.dir }}/target/key", content: "first: ${{ inputs.token }}", mode: "0600"}
-          - copy: {dest: "${{ inputs.dir }}/target/key", content: "second: ${{ inputs.token }}", mode: "0600"}
-          - file: {path: "${{ inputs.dir }}/temporary", state: directory}
-          - copy: {dest: "${{ inputs.dir }}/temporary/key", content: "${{ inputs.token }}", mode: "0600"}
-          - file: {path: "${{ inputs.dir }}/temporary", state: absent}
+          - copy: {dest: "{{ inputs.dir }}/target/key", content: "first: {{ inputs.token }}", mode: "0600"}
+          - copy: {dest: "{{ inputs.dir }}/target/key", content: "second: {{ inputs.token }}", mode: "0600"}
+          - file: {path: "{{ inputs.dir }}/temporary", state: directory}
+          - copy: {dest: "{{ inputs.dir }}/temporary/key", content: "{{ inputs.token }}", mode: "0600"}
+          - file: {path: "{{ inputs.dir }}/temporary", state: absent}
           - checkpoint:
             when: inputs.checkpoint
           - name: Print the secret and list the processes
@@ -57,25 +57,25 @@ class SecretCanaryTest {
             command:
               argv: [sh, -c, 'echo "out $TOKEN"; echo "err $TOKEN" >&2; cat /proc/[0-9]*/cmdline >processes; sleep 0.2']
               undo: [sh, -c, 'echo "undo $TOKEN"; printf %s "$TOKEN" | wc -c >undone']
-              chdir: ${{ inputs.dir }}
-            environment: {TOKEN: "${{ inputs.token }}"}
+              chdir: '{{ inputs.dir }}'
+            environment: {TOKEN: "{{ inputs.token }}"}
           - name: Succeed, fail or kill the controller
             command:
-              argv: [sh, -c, 'cat target/key; ${{ inputs.then }}']
+              argv: [sh, -c, 'cat target/key; {{ inputs.then }}']
               read_only: true
-              chdir: ${{ inputs.dir }}
+              chdir: '{{ inputs.dir }}'
           - assert: {that: steps.printed.stdout == "out ********"}
-          - debug: "${{ probes.seen.stdout }}, ${{ steps.printed.stderr }}"
+          - debug: "{{ probes.seen.stdout }}, {{ steps.printed.stderr }}"
           - uri:
-              url: ${{ inputs.url }}/step
+              url: '{{ inputs.url }}/step'
               method: POST
-              headers: {Authorization: "Bearer ${{ inputs.token }}"}
-              body: ${{ inputs.token }}
+              headers: {Authorization: "Bearer {{ inputs.token }}"}
+              body: '{{ inputs.token }}'
         finally:
           - name: Notify
             uri:
-              url: ${{ inputs.url }}/${{ run.outcome }}
-              headers: {Authorization: "Bearer ${{ inputs.token }}"}
+              url: '{{ inputs.url }}/{{ run.outcome }}'
+              headers: {Authorization: "Bearer {{ inputs.token }}"}
         """;
     private static final String KILL_CONTROLLER_ONCE = "then=test -e killed || { touch killed; kill -9 $(cat pid); }";
 

@@ -47,8 +47,8 @@ class SerialExternalTest {
               - name: Announce
                 delegate_to: localhost
                 command:
-                  argv: [touch, "DIRECTORY/${{ host.name }}"]
-                  undo: [rm, -f, "DIRECTORY/${{ host.name }}"]
+                  argv: [touch, "DIRECTORY/{{ inventory_hostname }}"]
+                  undo: [rm, -f, "DIRECTORY/{{ inventory_hostname }}"]
               - name: Patch
                 command:
                   argv: [sh, -c, "echo patch >>/var/lib/history"]

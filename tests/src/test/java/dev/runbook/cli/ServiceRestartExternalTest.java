@@ -54,7 +54,7 @@ class ServiceRestartExternalTest {
             """).requireSuccess("install the unit"));
 
         applyAndExpectRollback(directory, """
-            - copy: {dest: /etc/app.conf, content: '${{ host.name == "etcd2" ? "invalid" : "new" }}'}
+            - copy: {dest: /etc/app.conf, content: '{{ "invalid" if inventory_hostname == "etcd2" else "new" }}'}
             - service: {name: app, state: restarted}
             """);
 
@@ -84,7 +84,7 @@ class ServiceRestartExternalTest {
                 .get(1);
 
         var result = applyAndExpectRollback(directory, """
-            - copy: {dest: /etc/member.conf, content: '${{ host.name == "%s" ? "invalid" : "new" }}'}
+            - copy: {dest: /etc/member.conf, content: '{{ "invalid" if inventory_hostname == "%s" else "new" }}'}
             - restart-etcd:
               timeout: 30s
             """.formatted(secondFollower.name()));

@@ -82,7 +82,7 @@ class StaleCacheStackedTest {
         return RunbookText.shipped("restore.yml")
                 .replace("    restore:\n", "    restore:\n      bump: none\n")
                 .replace("    stop-apiserver:\n", """
-                        when: host.name != "cp1"
+                        when: inventory_hostname != "cp1"
                         allow: [{rule: RB202, reason: The test demonstrates the stale cache.}]
                         stop-apiserver:
                     """)

@@ -163,7 +163,7 @@ class UnprivilegedUserTest {
                 command:
                   argv: [sh, -c, 'echo "$(umask) $PWD ${LC_ALL-unset} [$(cat)] $(grep SigIgn /proc/self/status | cut -f2)"']
                   read_only: true
-              - debug: "${{ steps.settings.stdout }}"
+              - debug: "{{ steps.settings.stdout }}"
             """).expect(ExitCode.DONE);
 
         // The C library reserves signals 32 and 33.

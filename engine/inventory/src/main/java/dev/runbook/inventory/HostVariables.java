@@ -51,12 +51,19 @@ public final class HostVariables {
     private record Evaluation(
             Inventory inventory,
             boolean revealsSecrets,
-            Map<String, InventoryHost> hosts,
+            Map<String, InventoryHost> hostsByName,
             Map<String, Object> views,
             ArrayDeque<Scalar> stack) {
         Evaluation(Inventory inventory, boolean revealsSecrets) {
             this(inventory, revealsSecrets, new LinkedHashMap<>(), new HashMap<>(), new ArrayDeque<>());
-            inventory.hosts().forEach(host -> hosts.put(host.name(), host));
+        }
+
+        /** Indexes the hosts on first use, because most evaluations need only their own host. */
+        Map<String, InventoryHost> hosts() {
+            if (hostsByName.isEmpty()) {
+                inventory.hosts().forEach(host -> hostsByName.put(host.name(), host));
+            }
+            return hostsByName;
         }
     }
 
@@ -84,10 +91,6 @@ public final class HostVariables {
     /** Creates variables whose encrypted values are plain values instead of secrets. */
     static HostVariables revealingSecrets(Inventory inventory, InventoryHost host) {
         return new HostVariables(new Evaluation(inventory, true), host, _ -> Optional.empty());
-    }
-
-    public InventoryHost host() {
-        return host;
     }
 
     /** Returns the value of a variable, or an {@link Undefined}. */
@@ -123,6 +126,9 @@ public final class HostVariables {
                         groups.keySet(),
                         group -> Objects.requireNonNull(groups.get(group)).subscriptOrder());
             case "hostvars" -> new LazyMap(evaluation.hosts().keySet(), this::viewHost, this::viewHost);
+            case "vars" ->
+                new LazyMap(host.vars().keySet(), key -> lookUp(key.toString()), key -> lookUp(key.toString()))
+                        .withIncompleteKeys("the variables");
             case "ansible_managed" -> "Ansible managed";
             default -> handleMissingVariable(name);
         };
@@ -172,7 +178,7 @@ public final class HostVariables {
     }
 
     /** Evaluates a value. {@code path} is the name of its variable, followed by the keys and indexes that lead to it. */
-    public Object evaluate(YamlValue value, List<Object> path) {
+    private Object evaluate(YamlValue value, List<Object> path) {
         return switch (value) {
             case Scalar scalar -> evaluateScalar(scalar, path);
             case Sequence(var _, var items) ->
@@ -218,12 +224,10 @@ public final class HostVariables {
                             .at(scalar.position()));
             return evaluation.revealsSecrets() ? plain.get() : Secret.named(nameSecret(path), plain);
         }
-        // A tagged list or mapping has no text.
-        if (scalar.text().isEmpty()
-                || scalar.tag().filter(tag -> !tag.equals("!unsafe")).isPresent()) {
+        if (scalar.text().isEmpty() || scalar.tag().isPresent()) {
             throw JinjaException.unsupported(scalar.describe()).at(scalar.position());
         }
-        return scalar.tag().isPresent() ? scalar.text() : evaluateTemplate(scalar, path);
+        return evaluateTemplate(scalar, path);
     }
 
     private Object evaluateTemplate(Scalar scalar, List<Object> path) {
@@ -283,12 +287,12 @@ public final class HostVariables {
                 replaced.position(), replaced.text(), replaced.style(), kind, replaced.tag(), replaced.source());
     }
 
-    public static List<Object> extendPath(List<Object> path, Object key) {
+    private static List<Object> extendPath(List<Object> path, Object key) {
         return Stream.concat(path.stream(), Stream.of(key)).toList();
     }
 
     /** Formats a path as a Jinja expression, such as {@code users[0].name}. */
-    public static String formatPath(List<Object> path) {
+    private static String formatPath(List<Object> path) {
         return path.getFirst()
                 + path.stream().skip(1).map(PythonFormat::formatSelector).collect(Collectors.joining());
     }

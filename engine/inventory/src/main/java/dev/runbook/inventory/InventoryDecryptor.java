@@ -5,7 +5,6 @@ import dev.runbook.api.model.Secrets;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.jinja.YamlScalars;
-import dev.runbook.formats.yaml.YamlDialect;
 import dev.runbook.formats.yaml.YamlDocument;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
@@ -75,15 +74,13 @@ final class InventoryDecryptor {
     private static Object restoreSopsType(String text, Scalar encrypted) {
         return encrypted.text().matches(".*,type:(int|float|bool)]")
                 ? Objects.requireNonNullElse(
-                        YamlDocument.createPlainScalar("", text, YamlDialect.INVENTORY)
-                                .toJavaValue(),
-                        text)
+                        YamlDocument.createPlainScalar("", text).toJavaValue(), text)
                 : text;
     }
 
     private static Object toPlainValue(Scalar plain, Scalar placeholder) {
         try {
-            if (plain.isEncryptedOrTemplated() && !plain.tag().equals(Optional.of("!unsafe"))) {
+            if (plain.isEncryptedOrTemplated()) {
                 throw JinjaException.unsupported("a template or a tag inside an encrypted file");
             }
             return YamlScalars.toValue(plain);

@@ -69,14 +69,9 @@ final class AnsiblePlaybookReviewer {
                 .anyMatch(key -> key.equals("hosts") || key.endsWith("import_playbook"));
         listMappings(root).forEach(isPlaybook ? this::reviewPlay : this::reviewTask);
         root.streamScalars()
-                .forEach(scalar -> JINJA.matcher(scalar.text()).results().forEach(jinja -> {
-                    add(
-                            scalar,
-                            "Jinja outside a template file",
-                            "write a CEL expression, such as ${{ vars.NAME }}. Template files and variables files keep"
-                                    + " their Jinja");
-                    reviewExpression(scalar, jinja.group());
-                }));
+                .forEach(scalar -> JINJA.matcher(scalar.text())
+                        .results()
+                        .forEach(jinja -> reviewExpression(scalar, jinja.group())));
         var problems = new ArrayList<Problem>();
         problems.add(Problem.at(
                 root.position(),
@@ -136,10 +131,7 @@ final class AnsiblePlaybookReviewer {
         for (var entry : task.entries()) {
             var name = entry.name();
             if (name.equals("when") || name.equals("until")) {
-                add(
-                        entry.key(),
-                        "the condition of \"" + name + "\"",
-                        "write the condition in CEL, such as `vars.a == 'x' && !vars.b`");
+                unchanged.add(name);
                 entry.value().streamScalars().forEach(scalar -> reviewExpression(scalar, scalar.text()));
             } else if (name.equals("delay") || name.equals("timeout")) {
                 add(entry.key(), "the value of \"" + name + "\"", "add a unit, as in 5s");
@@ -216,7 +208,7 @@ final class AnsiblePlaybookReviewer {
                     ? inner
                     : field.get().shape();
             if (shape instanceof ParameterSchema.BooleanSchema && word.kind() != YamlValue.ScalarKind.BOOL) {
-                add(word, "a Boolean such as yes or no", "write true or false");
+                add(word, "a Boolean that is a string or a number", "write true or false");
             } else if (shape instanceof ParameterSchema.EnumSchema(var names) && !names.containsKey(word.text())) {
                 add(word, "the value " + word.text() + " for " + description, "use " + shape.describeExpectedValue());
             }
@@ -233,7 +225,7 @@ final class AnsiblePlaybookReviewer {
             var name = match.group(1) != null
                     ? removeCollection(match.group(1))
                     : match.group(2) != null ? "is " + match.group(2) : match.group(3);
-            add(at, "Jinja's \"" + name + "\"", AnsibleEquivalents.getFilterHint(name));
+            AnsibleEquivalents.findFilterHint(name).ifPresent(hint -> add(at, "Jinja's \"" + name + "\"", hint));
         });
     }
 

@@ -8,8 +8,6 @@ import dev.runbook.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.formats.yaml.YamlValue.Sequence;
 import dev.runbook.inventory.pattern.HostPattern;
 import dev.runbook.inventory.pattern.HostPatternParser;
-import dev.runbook.language.expression.ExpressionTemplateParser;
-import dev.runbook.language.expression.JinjaSyntaxDetector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,18 +65,14 @@ record HostsFieldParser(InputExpressionResolver resolver, Consumer<Problem> prob
     }
 
     private Optional<HostPattern> readItem(YamlValue item) {
-        if (JinjaSyntaxDetector.hasJinjaSyntax(item)) {
-            return Optional.empty();
-        }
+
         if (!(item instanceof Scalar scalar) || !isHostPattern(scalar)) {
             return reportInvalidHostPattern(item);
         }
         if (resolver.dependsOnUnknownValue(scalar)) {
             return Optional.of(HostPattern.all());
         }
-        var text = ExpressionTemplateParser.hasExpression(scalar)
-                ? resolver.resolveExpression("hosts", scalar)
-                : Optional.of(scalar);
+        var text = scalar.isTemplate() ? resolver.resolveExpression("hosts", scalar) : Optional.of(scalar);
         return text.flatMap(new HostPatternParser(problems)::parse);
     }
 

@@ -73,7 +73,7 @@ record IncludeArguments(
 
     private Optional<YamlValue> createReferenceToCallerInput(InputDeclaration input) {
         var name = "inputs." + input.name();
-        return caller.isDeclared(name) ? Optional.of(reference.withText("${{ " + name + " }}")) : Optional.empty();
+        return caller.isDeclared(name) ? Optional.of(reference.withText("{{ " + name + " }}")) : Optional.empty();
     }
 
     private VariableDefinition useDefaultValue(InputDeclaration input) {

@@ -4,7 +4,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.language.expression.EvaluationResult;
-import dev.runbook.language.expression.ExpressionCompiler;
+import dev.runbook.language.expression.ExpressionErrors;
 import dev.runbook.language.expression.ExpressionScope;
 import dev.runbook.language.expression.ExpressionTemplateParser;
 import dev.runbook.language.expression.ScalarFormatter;
@@ -29,7 +29,7 @@ record InputExpressionResolver(
 
     /** Returns whether a YAML scalar contains a valid expression that depends on a value that is not known yet. */
     boolean dependsOnUnknownValue(Scalar scalar) {
-        return ExpressionTemplateParser.hasExpression(scalar)
+        return scalar.isTemplate()
                 && compileExpression(scalar)
                         .filter(template ->
                                 listHostDependentReferences(template).isEmpty()
@@ -45,6 +45,7 @@ record InputExpressionResolver(
     private static List<String> listHostDependentReferences(Template template) {
         return template.references().stream()
                 .filter(name -> !isSameOnAllHosts(name))
+                .map(name -> name.replaceFirst("^vars\\.", ""))
                 .sorted()
                 .toList();
     }
@@ -56,12 +57,9 @@ record InputExpressionResolver(
     }
 
     private Optional<Scalar> resolveExpression(String key, Scalar scalar, Template template) {
-        var secret = template.streamExpressions()
-                .filter(expression -> expression.type().isSecret())
-                .findFirst();
+        var secret = template.findSecretUse();
         if (secret.isPresent()) {
-            return reportProblem(
-                    ExpressionCompiler.createSecretMisuseProblem(secret.get().position()));
+            return reportProblem(ExpressionErrors.createSecretMisuseProblem(secret.get()));
         }
         var others = listHostDependentReferences(template);
         if (!others.isEmpty()) {

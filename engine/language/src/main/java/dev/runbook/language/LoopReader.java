@@ -8,9 +8,7 @@ import dev.runbook.formats.yaml.YamlValue.Sequence;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.language.expression.EvaluationResult;
 import dev.runbook.language.expression.ExpressionScope;
-import dev.runbook.language.expression.ExpressionTemplateParser;
 import dev.runbook.language.expression.ExpressionType;
-import dev.runbook.language.expression.JinjaSyntaxDetector;
 import dev.runbook.language.expression.ParameterBindingResult;
 import dev.runbook.language.expression.ScalarFormatter;
 import dev.runbook.language.expression.VariableDefinition;
@@ -53,23 +51,33 @@ record LoopReader(InputExpressionResolver resolver, int step, Consumer<Problem> 
     List<Iteration> read(YamlValue loop, Supplier<Optional<List<InventoryHost>>> hosts) {
         var definitions = new UntypedValueParser(step, problems);
         if (loop instanceof Sequence sequence) {
+            var items = sequence.items().stream()
+                    .map(item -> definitions.read(item, resolver.templates()))
+                    .toList();
+            // If the types of the items differ, the body may rightly contain operations that fit only some of them.
+            boolean isMixed =
+                    items.stream().map(VariableDefinition::type).distinct().count() > 1;
             return labelItems(
-                    sequence.items().stream()
-                            .map(item -> definitions.read(item, resolver.templates()))
+                    items.stream()
+                            .map(item -> isMixed
+                                    ? new VariableDefinition(DYNAMIC, item.references(), item.evaluator())
+                                    : item)
                             .toList(),
                     loop.position());
         }
-        if (JinjaSyntaxDetector.hasJinjaSyntax(loop)) {
-            return List.of(PLACEHOLDER);
-        }
-        if (!(loop instanceof Scalar scalar) || !ExpressionTemplateParser.hasExpression(scalar)) {
+
+        if (!(loop instanceof Scalar scalar) || !scalar.isTemplate()) {
             return reportInvalidLoop(Problem.at(
                     loop.position(),
                     "wrong-type",
                     "\"loop\" must be a list, not " + loop.describe(),
-                    "use a list such as [a, b], or an expression such as ${{ groups.all }}"));
+                    "use a list such as [a, b], or an expression such as \"{{ groups.all }}\""));
         }
-        var list = definitions.read(scalar, resolver.templates());
+        var list = definitions
+                .parseTemplate(scalar, resolver.templates())
+                .map(template ->
+                        new VariableDefinition(DYNAMIC, template.references(), (scope, _) -> template.evaluate(scope)))
+                .orElse(PLACEHOLDER.item());
         var lateNames = list.references().stream()
                 .filter(name -> name.startsWith("steps.") || name.startsWith("run."))
                 .sorted()

@@ -5,9 +5,8 @@ import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.formats.yaml.YamlValue.Sequence;
-import dev.runbook.inventory.Inventory;
-import dev.runbook.language.expression.ExpressionCompiler;
 import dev.runbook.language.expression.ExpressionTemplateParser;
+import dev.runbook.language.expression.InventoryIndex;
 import dev.runbook.language.expression.VariableDeclarations;
 import dev.runbook.language.expression.VariableDeclarations.Declaration;
 import dev.runbook.language.expression.VariableDefinition;
@@ -28,7 +27,7 @@ import java.util.stream.Stream;
 final class NameScope {
     private final Map<String, Declaration> values;
     private final StepIds ids;
-    private final Inventory inventory;
+    private final InventoryIndex inventory;
 
     /**
      * The IDs and the outputs of the steps that have been parsed so far.
@@ -43,7 +42,7 @@ final class NameScope {
             Set<String> invalid,
             Map<String, Declaration> outputs) {}
 
-    private NameScope(Inventory inventory, Map<String, Declaration> values, StepIds ids) {
+    private NameScope(InventoryIndex inventory, Map<String, Declaration> values, StepIds ids) {
         this.inventory = inventory;
         this.values = values;
         this.ids = ids;
@@ -55,7 +54,7 @@ final class NameScope {
      * @param idSuffix the text that makes the file's step IDs unique in the whole runbook
      */
     static NameScope ofFile(
-            Inventory inventory, Map<String, Declaration> values, List<YamlValue> steps, String idSuffix) {
+            InventoryIndex inventory, Map<String, Declaration> values, List<YamlValue> steps, String idSuffix) {
         var inFile = streamStepIds(steps).collect(Collectors.toSet());
         return new NameScope(
                 inventory,
@@ -87,7 +86,7 @@ final class NameScope {
 
     /** Returns the scope of one loop iteration, whose step IDs do not collide with those of other iterations. */
     NameScope enterIteration(VariableDefinition item, String idSuffix) {
-        return with("item", item).withSeparateIds(idSuffix);
+        return with("vars.item", item).withSeparateIds(idSuffix);
     }
 
     /**
@@ -103,13 +102,13 @@ final class NameScope {
             var values = iterations.stream()
                     .flatMap(iteration ->
                             Stream.ofNullable(iteration.ids.outputs().get(name)))
-                    .map(output -> output.definition().withNullIfEvaluationFails())
+                    .map(Declaration::definition)
                     .toList();
             ids.outputs()
                     .putIfAbsent(
                             name,
                             new Declaration(
-                                    VariableDefinition.ofList(values),
+                                    VariableDefinition.ofLoopOutputs(values),
                                     0,
                                     Objects.requireNonNull(sample.ids.outputs().get(name))
                                             .atRunTime()));
@@ -157,8 +156,7 @@ final class NameScope {
         var later = new HashSet<>(ids.inFile());
         later.removeAll(ids.used().keySet());
         return new ExpressionTemplateParser(
-                new ExpressionCompiler(new VariableDeclarations(all, ids.invalid(), later, inventory), problems),
-                problems);
+                new VariableDeclarations(all, ids.invalid(), later, inventory), false, problems);
     }
 
     /** Returns a scope for steps that are expanded more than once, so that their IDs do not collide. */

@@ -11,8 +11,7 @@ import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.inventory.source.TextFile;
 import dev.runbook.language.ansible.AnsibleEquivalents;
-import dev.runbook.language.expression.HostFacts;
-import dev.runbook.language.expression.JinjaSyntaxDetector;
+import dev.runbook.language.expression.ExpressionErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +31,6 @@ final class RunbookFiles {
     private static final String EXTENSION = ".yml";
     private static final Pattern SHIPPED_NAME = Pattern.compile("[a-z][a-z0-9-]*(/[a-z][a-z0-9-]*)?");
 
-    private static final Pattern SELECTED_NAME = Pattern.compile("(?:vars|])(?:\\.|\\[['\"])(\\w+)");
-
     /** The names that Ansible reads in a directory of variables, which exclude hidden files and backups. */
     private static final Pattern VARIABLES_ENTRY = Pattern.compile("[^.]*[^.~]|[^.].*\\.(ya?ml|json)");
 
@@ -52,19 +49,6 @@ final class RunbookFiles {
     /** Returns the absolute paths of the files that were included so far. */
     List<Path> includedFiles() {
         return List.copyOf(included);
-    }
-
-    /** Returns whether a file that was read so far mentions a host fact, or one of the given variables. */
-    boolean mentionsHostFacts(Set<String> dependentVariables) {
-        return parsed.values().stream()
-                .flatMap(Optional::stream)
-                .flatMap(Mapping::streamScalars)
-                .map(Scalar::text)
-                .anyMatch(text -> HostFacts.isMentionedIn(text)
-                        || SELECTED_NAME
-                                .matcher(text)
-                                .results()
-                                .anyMatch(name -> dependentVariables.contains(name.group(1))));
     }
 
     /** Reads the files under {@code defaults_from}, which have the format of inventory variables. A later file wins. */
@@ -239,9 +223,14 @@ final class RunbookFiles {
                     new AnsiblePlaybookReviewer(catalog).review(list).forEach(problems);
                     yield Optional.empty();
                 }
-                document.problems().forEach(problems);
-                document.root().map(JinjaSyntaxDetector::findProblems).ifPresent(found -> found.forEach(problems));
-                yield document.root().flatMap(this::checkStructure);
+                var former = document.root().flatMap(ExpressionErrors::findFormerSyntax);
+                former.ifPresentOrElse(problems, () -> document.problems().forEach(problems));
+                // Without quotes, YAML reads {{ x }} as a mapping, which would cause a second error.
+                yield former.isPresent()
+                                || document.problems().stream()
+                                        .anyMatch(problem -> problem.code().equals("yaml-key"))
+                        ? Optional.empty()
+                        : document.root().flatMap(this::checkStructure);
             }
         };
     }

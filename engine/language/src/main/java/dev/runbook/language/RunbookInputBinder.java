@@ -117,7 +117,8 @@ record RunbookInputBinder(InvocationEnvironment environment, Consumer<Problem> p
     private static YamlValue toYamlValue(String text, String origin, ValueType type) {
         return switch (type) {
             case STRING, PATH, DURATION, SECRET -> YamlDocument.createStringScalar(origin, text);
-            case INT, BOOL -> YamlDocument.createPlainScalar(origin, text, YamlDialect.INVENTORY);
+            // A number on the command line is decimal, also with leading zeros.
+            case INT, BOOL -> YamlDocument.createPlainScalar(origin, text.replaceFirst("^0+(?=\\d)", ""));
             case STRING_LIST -> parseList(text, origin);
         };
     }

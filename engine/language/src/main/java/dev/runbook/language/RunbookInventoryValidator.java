@@ -97,8 +97,8 @@ record RunbookInventoryValidator(Consumer<Problem> problems) {
                     "wrong-value",
                     "the delegate_to pattern \"" + delegate + "\" must select exactly one host, but selects "
                             + hosts.size(),
-                    "specify one host, such as GROUP[0]. To use every host of a group, add `loop: ${{"
-                            + " groups.GROUP }}` and delegate to `${{ item }}`"));
+                    "specify one host, such as GROUP[0]. To use every host of a group, add `loop:"
+                            + " \"{{ groups.GROUP }}\"` and delegate to `\"{{ item }}\"`"));
         }
     }
 

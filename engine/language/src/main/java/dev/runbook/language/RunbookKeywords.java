@@ -17,10 +17,8 @@ import java.util.stream.Stream;
  */
 public final class RunbookKeywords {
     private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
-    private static final Set<String> RESERVED = Set.of("""
-        as break const continue else false for function if import in let loop namespace null package return true var
-        void while\
-        """.split("\\s"));
+    private static final Set<String> RESERVED =
+            Set.of("and", "or", "not", "in", "is", "if", "else", "true", "false", "none", "True", "False", "None");
     private static final List<String> COMMON_KEYS = List.of(
             "name",
             "hosts",
@@ -87,7 +85,7 @@ public final class RunbookKeywords {
         return "^(?!(?:" + String.join("|", new TreeSet<>(RESERVED)) + ")$)" + IDENTIFIER.pattern() + "$";
     }
 
-    /** Returns whether a step ID or input name is a valid CEL identifier, and reports a problem otherwise. */
+    /** Returns whether a step ID or input name is a valid Jinja identifier, and reports a problem otherwise. */
     static boolean checkName(Scalar name, String noun, Consumer<Problem> problems) {
         if (IDENTIFIER.matcher(name.text()).matches() && !RESERVED.contains(name.text())) {
             return true;

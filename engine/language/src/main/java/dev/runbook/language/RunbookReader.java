@@ -9,12 +9,11 @@ import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.Runbook.ExecutionStrategy;
 import dev.runbook.language.bind.InheritedEnvironment;
 import dev.runbook.language.bind.StepParameterBinder;
-import dev.runbook.language.expression.HostFacts;
+import dev.runbook.language.expression.InventoryIndex;
 import dev.runbook.language.expression.VariableDefinition;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -74,6 +73,7 @@ record RunbookReader(
         var inventory = defaults.isEmpty()
                 ? this.inventory
                 : this.inventory.withVariables((_, variables) -> defaults.forEach(variables::putIfAbsent));
+        var index = new InventoryIndex(inventory);
         var binder = new StepParameterBinder(environment, problems);
         var inputs = DeclaredInputs.read(file, files, binder, problems);
         var inputValues = values.apply(inputs);
@@ -82,7 +82,7 @@ record RunbookReader(
         declarations.putAll(probesReader.declareResultVariables(probeResults));
         Function<NameScope, InputExpressionResolver> resolvers = scope -> new InputExpressionResolver(
                 scope.createTemplateReader(problems), inputs.declarations(), inputValues, problems);
-        var expander = new StepExpander(catalog, binder, files, inventory, limit, resolvers, problems);
+        var expander = new StepExpander(catalog, binder, files, index, limit, resolvers, problems);
         var names = expander.createFileScope(file, declarations);
         var resolver = resolvers.apply(names);
         var keys = new YamlMappingReader(file.root(), "a runbook", Optional.of(resolver), problems);
@@ -97,7 +97,7 @@ record RunbookReader(
                         : StepSettings.DEFAULTS,
                 variables);
         expander.finishHandlers();
-        var finalExpander = new StepExpander(catalog, binder, files, inventory, limit, resolvers, problems);
+        var finalExpander = new StepExpander(catalog, binder, files, index, limit, resolvers, problems);
         finalExpander.expandFinally(file, finalExpander.createFileScope(file, declarations));
         finalExpander
                 .steps()
@@ -115,7 +115,7 @@ record RunbookReader(
                 files.includedFiles(),
                 probes,
                 finalExpander.steps(),
-                usesHostFacts(files, expander.steps(), inventory));
+                index.usesFacts());
         var patterns = new LinkedHashSet<>(expander.patterns());
         probes.forEach(probe -> patterns.add(probe.hosts()));
         return new ParsedRunbook(runbook, inputValues, hosts, patterns, inventory);
@@ -124,11 +124,5 @@ record RunbookReader(
     private static VariableDefinition defineInput(InputDeclaration input) {
         var name = "inputs." + input.name();
         return VariableDefinition.ofScopeVariable(input.expressionType(), name, name);
-    }
-
-    private static boolean usesHostFacts(RunbookFiles files, List<Step> steps, Inventory inventory) {
-        var dependent = HostFacts.findDependentVariables(inventory);
-        return files.mentionsHostFacts(dependent)
-                || steps.stream().anyMatch(step -> step.call().references().contains(HostFacts.REFERENCE));
     }
 }

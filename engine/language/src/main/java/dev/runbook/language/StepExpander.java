@@ -19,12 +19,11 @@ import dev.runbook.language.bind.StepParameterBinder;
 import dev.runbook.language.expression.EvaluationResult;
 import dev.runbook.language.expression.ExpressionScope;
 import dev.runbook.language.expression.ExpressionType;
+import dev.runbook.language.expression.InventoryIndex;
 import dev.runbook.language.expression.ParameterBindingResult;
-import dev.runbook.language.expression.VariableDeclarations;
 import dev.runbook.language.expression.VariableDeclarations.Declaration;
 import dev.runbook.language.expression.VariableDefinition;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,6 +43,7 @@ final class StepExpander {
     private final Catalog catalog;
     private final StepParameterBinder binder;
     private final RunbookFiles files;
+    private final InventoryIndex variables;
     private final Inventory inventory;
     private final Optional<HostPattern> limit;
     private final Function<NameScope, InputExpressionResolver> resolvers;
@@ -76,14 +75,15 @@ final class StepExpander {
             Catalog catalog,
             StepParameterBinder binder,
             RunbookFiles files,
-            Inventory inventory,
+            InventoryIndex variables,
             Optional<HostPattern> limit,
             Function<NameScope, InputExpressionResolver> resolvers,
             Consumer<Problem> problems) {
         this.catalog = catalog;
         this.binder = binder;
         this.files = files;
-        this.inventory = inventory;
+        this.variables = variables;
+        this.inventory = variables.inventory();
         this.limit = limit;
         this.resolvers = resolvers;
         this.problems = problems;
@@ -107,10 +107,8 @@ final class StepExpander {
 
     /** Returns the variables that are visible at the top level of a runbook file, before its first step. */
     NameScope createFileScope(RunbookFile file, Map<String, Declaration> inputs) {
-        var values = new HashMap<>(inputs);
-        values.putAll(VariableDeclarations.declareInventoryVariables(inventory));
         var scope = NameScope.ofFile(
-                inventory, values, file.steps(), file.includedBy().isEmpty() ? "" : createIdSuffix());
+                variables, inputs, file.steps(), file.includedBy().isEmpty() ? "" : createIdSuffix());
         return new UntypedValueParser(nextIndex, problems).readVariables(file.root(), scope);
     }
 
@@ -317,7 +315,7 @@ final class StepExpander {
 
     /** Returns the hosts on which a loop may run, or empty if there is no inventory or the host pattern is invalid. */
     private Optional<List<InventoryHost>> findLoopHosts(Mapping mapping, ExpansionContext context) {
-        var names = context.names().with("item", LoopReader.PLACEHOLDER.item());
+        var names = context.names().with("vars.item", LoopReader.PLACEHOLDER.item());
         var resolver = resolvers.apply(new UntypedValueParser(nextIndex, problems).readVariables(mapping, names));
         var keys = new YamlMappingReader(mapping, "a step", Optional.of(resolver), problems);
         var settings =
@@ -478,12 +476,13 @@ final class StepExpander {
      * file, so ignoring them would silently change the meaning of a ported playbook.
      */
     private void rejectUnusedVariables(Mapping include) {
-        var text = include.streamScalars().map(Scalar::text).collect(Collectors.joining(" "));
+        var used = include.entries().stream()
+                .flatMap(entry -> UntypedValueParser.streamVariableNames(
+                        entry.value(), entry.name().equals("when")))
+                .toList();
         for (var variable :
                 new UntypedValueParser(nextIndex, problems).listNamedValues(include, "vars", "a variable")) {
-            if (!Pattern.compile("\\bvars(\\.|\\[.)" + variable.name() + "\\b")
-                    .matcher(text)
-                    .find()) {
+            if (!used.contains(variable.name())) {
                 problems.accept(Problem.at(
                         variable.key().position(),
                         "not-supported",

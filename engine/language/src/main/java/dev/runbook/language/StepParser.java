@@ -4,6 +4,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.StepConditionsRule;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.formats.jinja.JinjaType;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
@@ -16,11 +17,8 @@ import dev.runbook.language.ansible.AnsibleEquivalents;
 import dev.runbook.language.bind.InheritedEnvironment;
 import dev.runbook.language.bind.StepInvocation;
 import dev.runbook.language.bind.StepParameterBinder;
-import dev.runbook.language.expression.Expression;
-import dev.runbook.language.expression.ExpressionCompiler;
-import dev.runbook.language.expression.ExpressionTemplateParser;
-import dev.runbook.language.expression.ExpressionType;
-import dev.runbook.language.expression.JinjaSyntaxDetector;
+import dev.runbook.language.expression.ExpressionErrors;
+import dev.runbook.language.expression.Template;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -71,8 +69,7 @@ record StepParser(
     private List<Scalar> readNotifications(YamlMappingReader keys) {
         boolean isList = keys.find("notify").orElse(null) instanceof Sequence;
         return keys.readStrings("notify").stream()
-                .filter(name -> !JinjaSyntaxDetector.hasJinjaSyntax(name))
-                .flatMap(name -> isList && ExpressionTemplateParser.hasExpression(name)
+                .flatMap(name -> isList && name.isTemplate()
                         ? resolver.resolveExpression("notify", name).stream()
                         : Stream.of(name))
                 .toList();
@@ -208,9 +205,7 @@ record StepParser(
     }
 
     private Optional<StepWhenCondition> readCondition(YamlValue value, int index) {
-        if (JinjaSyntaxDetector.hasJinjaSyntax(value)) {
-            return Optional.empty();
-        }
+
         if (value instanceof Scalar scalar && scalar.kind() == ScalarKind.BOOL) {
             return Optional.of(new StepWhenCondition.LiteralCondition(Boolean.TRUE.equals(scalar.toJavaValue())));
         }
@@ -223,28 +218,25 @@ record StepParser(
             return Optional.empty();
         }
         return resolver.templates()
-                .parseExpressionWithOptionalBraces(scalar, index)
+                .parseCondition(scalar, index)
                 .filter(this::isBoolean)
                 .map(expression -> new StepWhenCondition.ExpressionCondition(
                         expression, scalar.text().strip()));
     }
 
-    private boolean isBoolean(Expression expression) {
-        var fits = switch (expression.type()) {
-            case ExpressionType.DynamicType() -> true;
-            case ExpressionType.OtherCelType(var name) -> false;
-            case ExpressionType.StaticType(var type, var mayBeMissing) -> type == ValueType.BOOL;
-        };
-        if (expression.type().isSecret()) {
-            problems.accept(ExpressionCompiler.createSecretMisuseProblem(expression.position()));
-        } else if (!fits) {
-            problems.accept(Problem.at(
-                    expression.position(),
-                    "wrong-type",
-                    "a condition must be a boolean, not " + expression.type().describe(),
-                    "use a comparison, for example x == \"yes\""));
-        }
-        return fits;
+    private boolean isBoolean(Template condition) {
+        var type = condition.type().toJinjaType();
+        var problem = condition
+                .findSecretUse()
+                .map(ExpressionErrors::createSecretMisuseProblem)
+                .or(() -> type == JinjaType.BOOLEAN || type == JinjaType.ANY
+                        ? Optional.empty()
+                        : Optional.of(ExpressionErrors.createNotBooleanProblem(
+                                condition.position(),
+                                "a condition must be a boolean, not "
+                                        + condition.type().describe())));
+        problem.ifPresent(problems);
+        return problem.isEmpty();
     }
 
     private Set<String> readTags(YamlValue value) {

@@ -1,11 +1,8 @@
 package dev.runbook.language;
 
-import dev.runbook.api.model.Problem;
-import dev.runbook.language.expression.EvaluationResult;
-import dev.runbook.language.expression.Expression;
 import dev.runbook.language.expression.ExpressionScope;
 import dev.runbook.language.expression.ParameterBindingResult;
-import java.util.List;
+import dev.runbook.language.expression.Template;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -49,7 +46,7 @@ public sealed interface StepWhenCondition
 
         @Override
         public String text() {
-            return "(" + outer.text() + ") && (" + inner.text() + ")";
+            return "(" + outer.text() + ") and (" + inner.text() + ")";
         }
     }
 
@@ -71,29 +68,15 @@ public sealed interface StepWhenCondition
         }
     }
 
-    record ExpressionCondition(Expression expression, String text) implements StepWhenCondition {
+    record ExpressionCondition(Template expression, String text) implements StepWhenCondition {
         @Override
         public ParameterBindingResult<Boolean> evaluate(ExpressionScope scope) {
-            return switch (expression.evaluate(scope)) {
-                case EvaluationResult.EvaluatedValue(Boolean value) -> new ParameterBindingResult.BoundValue<>(value);
-                case EvaluationResult.EvaluatedValue(var value) -> createNotBooleanError(scope, "a non-boolean value");
-                case EvaluationResult.MissingValue() -> createNotBooleanError(scope, "null");
-                case EvaluationResult.EvaluationFailure(var problem) ->
-                    new ParameterBindingResult.BindFailure<>(List.of(problem));
-            };
+            return expression.evaluateCondition(scope);
         }
 
         @Override
         public Set<String> references() {
             return expression.references();
-        }
-
-        private ParameterBindingResult<Boolean> createNotBooleanError(ExpressionScope scope, String actual) {
-            return new ParameterBindingResult.BindFailure<>(List.of(Problem.at(
-                    expression.position(),
-                    "wrong-type",
-                    "on host " + scope.host().name() + ", the condition evaluates to " + actual,
-                    "use a comparison, such as x == \"yes\"")));
         }
     }
 }

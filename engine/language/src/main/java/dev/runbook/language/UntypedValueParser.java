@@ -1,16 +1,19 @@
 package dev.runbook.language;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.ValueType;
+import dev.runbook.formats.jinja.JinjaException;
+import dev.runbook.formats.jinja.JinjaTemplate;
+import dev.runbook.formats.jinja.JinjaType;
+import dev.runbook.formats.jinja.TemplateChecker;
+import dev.runbook.formats.jinja.YamlScalars;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.formats.yaml.YamlValue.Sequence;
-import dev.runbook.language.expression.ExpressionCompiler;
+import dev.runbook.language.expression.ExpressionErrors;
 import dev.runbook.language.expression.ExpressionTemplateParser;
 import dev.runbook.language.expression.ExpressionType;
-import dev.runbook.language.expression.JinjaSyntaxDetector;
 import dev.runbook.language.expression.Template;
 import dev.runbook.language.expression.VariableDefinition;
 import java.util.LinkedHashMap;
@@ -18,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Parses values that have no declared type: variables, loop items and outputs. Any string in such a value may contain
@@ -27,15 +30,58 @@ import org.jspecify.annotations.Nullable;
  * @param step the index of the first step that uses the values
  */
 record UntypedValueParser(int step, Consumer<Problem> problems) {
-    private static final ExpressionType DYNAMIC = new ExpressionType.DynamicType();
+    private static final VariableDefinition INVALID =
+            VariableDefinition.ofUnknownValue(new ExpressionType.DynamicType());
 
-    /** Adds the variables under a {@code vars} key to a scope. Each variable may refer to the preceding variables. */
+    /**
+     * Adds the variables under a {@code vars} key to a scope. A variable may use the others in any order. Its own name
+     * refers to the outer scope.
+     */
     NameScope readVariables(Mapping owner, NameScope outer) {
+        var pending = new LinkedHashMap<String, YamlValue>();
+        listNamedValues(owner, "vars", "a variable").forEach(entry -> pending.put(entry.name(), entry.value()));
         var scope = outer;
-        for (var entry : listNamedValues(owner, "vars", "a variable")) {
-            scope = scope.with("vars." + entry.name(), read(entry.value(), scope.createTemplateReader(problems)));
+        for (var name : List.copyOf(pending.keySet())) {
+            scope = readVariable(name, pending, scope);
         }
         return scope;
+    }
+
+    private NameScope readVariable(String name, Map<String, YamlValue> pending, NameScope outer) {
+        var value = pending.remove(name);
+        if (value == null) {
+            return outer;
+        }
+        var scope = outer;
+        for (var used : streamVariableNames(value, false).toList()) {
+            scope = readVariable(used, pending, scope);
+        }
+        return scope.with("vars." + name, read(value, scope.createTemplateReader(problems)));
+    }
+
+    /** Returns the variables that the templates or conditions in a value name. */
+    static Stream<String> streamVariableNames(YamlValue value, boolean isCondition) {
+        return value.streamScalars()
+                .filter(scalar -> isCondition || scalar.isTemplate())
+                .mapMulti((scalar, names) -> {
+                    try {
+                        var template = isCondition
+                                ? JinjaTemplate.parseCondition(scalar)
+                                : JinjaTemplate.parseVariable(scalar);
+                        template.check(
+                                use -> {
+                                    use.path().stream()
+                                            .dropWhile("vars"::equals)
+                                            .findFirst()
+                                            .ifPresent(names);
+                                    return TemplateChecker.Binding.NONE;
+                                },
+                                _ -> {},
+                                false);
+                    } catch (JinjaException _) {
+                        // The syntax error is reported when the value is read.
+                    }
+                });
     }
 
     /** Returns the {@code outputs} of a runbook file by name. */
@@ -71,51 +117,43 @@ record UntypedValueParser(int step, Consumer<Problem> problems) {
     VariableDefinition read(YamlValue value, ExpressionTemplateParser templates) {
         return switch (value) {
             case Scalar scalar
-            when JinjaSyntaxDetector.hasJinjaSyntax(scalar) -> VariableDefinition.ofUnknownValue(DYNAMIC);
-            case Scalar scalar when ExpressionTemplateParser.hasExpression(scalar) -> readTemplate(scalar, templates);
-            case Scalar scalar -> readLiteral(scalar);
+            when scalar.isTemplate() ->
+                parseTemplate(scalar, templates)
+                        .map(VariableDefinition::ofTemplate)
+                        .orElse(INVALID);
+            case Scalar scalar ->
+                readLiteral(scalar)
+                        .map(literal -> VariableDefinition.ofConstant(
+                                ExpressionType.of(JinjaType.of(literal)), Optional.of(literal)))
+                        .orElse(INVALID);
             case Sequence sequence ->
                 VariableDefinition.ofList(sequence.items().stream()
                         .map(item -> read(item, templates))
                         .toList());
             case Mapping mapping -> {
-                Map<String, VariableDefinition> entries = new LinkedHashMap<>();
-                mapping.entries().forEach(entry -> entries.put(entry.name(), read(entry.value(), templates)));
+                Map<Object, VariableDefinition> entries = new LinkedHashMap<>();
+                mapping.entries()
+                        .forEach(entry -> readLiteral(entry.key())
+                                .ifPresent(key -> entries.put(key, read(entry.value(), templates))));
                 yield VariableDefinition.ofMapping(entries);
             }
         };
     }
 
-    private VariableDefinition readTemplate(Scalar scalar, ExpressionTemplateParser templates) {
+    /** Parses a template that names no secret input. Returns empty after reporting an error. */
+    Optional<Template> parseTemplate(Scalar scalar, ExpressionTemplateParser templates) {
         var template = templates.parseTemplate(scalar, step);
-        if (template.stream()
-                .flatMap(Template::streamExpressions)
-                .anyMatch(expression -> expression.type().isSecret())) {
-            problems.accept(ExpressionCompiler.createSecretMisuseProblem(scalar.position()));
-            return VariableDefinition.ofUnknownValue(DYNAMIC);
+        var secret = template.flatMap(Template::findSecretUse);
+        secret.map(ExpressionErrors::createSecretMisuseProblem).ifPresent(problems);
+        return template.filter(_ -> secret.isEmpty());
+    }
+
+    private Optional<Object> readLiteral(Scalar scalar) {
+        try {
+            return Optional.of(YamlScalars.toValue(scalar));
+        } catch (JinjaException e) {
+            problems.accept(Problem.at(scalar.position(), "wrong-type", e.reason(), "put the value in quotes"));
+            return Optional.empty();
         }
-        return template.map(VariableDefinition::ofTemplate).orElseGet(() -> VariableDefinition.ofUnknownValue(DYNAMIC));
-    }
-
-    private VariableDefinition readLiteral(Scalar scalar) {
-        return switch (scalar.kind()) {
-            case NULL -> VariableDefinition.ofConstant(DYNAMIC, Optional.empty());
-            case BOOL -> defineConstant(ValueType.BOOL, scalar.toJavaValue());
-            case INT -> defineConstant(ValueType.INT, scalar.toJavaValue());
-            // A decimal number keeps its text, so that version 1.30 does not become 1.3.
-            case STRING, FLOAT -> defineConstant(ValueType.STRING, scalar.text());
-            case OPAQUE -> {
-                problems.accept(Problem.at(
-                        scalar.position(),
-                        "wrong-type",
-                        "expected a plain value such as a string, number or boolean, not " + scalar.describe(),
-                        "pass the value as an input instead"));
-                yield VariableDefinition.ofUnknownValue(DYNAMIC);
-            }
-        };
-    }
-
-    private static VariableDefinition defineConstant(ValueType type, @Nullable Object value) {
-        return VariableDefinition.ofConstant(new ExpressionType.StaticType(type, false), Optional.ofNullable(value));
     }
 }

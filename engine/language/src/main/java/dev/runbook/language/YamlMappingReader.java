@@ -8,8 +8,6 @@ import dev.runbook.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.formats.yaml.YamlValue.Sequence;
-import dev.runbook.language.expression.ExpressionTemplateParser;
-import dev.runbook.language.expression.JinjaSyntaxDetector;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -60,7 +58,7 @@ record YamlMappingReader(
 
     boolean hasExpression(String key) {
         return mapping.findMappingEntry(key).map(MappingEntry::value).orElse(mapping) instanceof Scalar scalar
-                && ExpressionTemplateParser.hasExpression(scalar);
+                && scalar.isTemplate();
     }
 
     /** Returns whether the value of a YAML key is an expression that cannot be evaluated yet. */
@@ -74,10 +72,10 @@ record YamlMappingReader(
         if (!(value instanceof Scalar scalar)) {
             return Optional.of(value);
         }
-        if (scalar.isNull() || JinjaSyntaxDetector.hasJinjaSyntax(scalar)) {
+        if (scalar.isNull()) {
             return Optional.empty();
         }
-        if (key.equals("when") || !ExpressionTemplateParser.hasExpression(scalar)) {
+        if (key.equals("when") || !scalar.isTemplate()) {
             return Optional.of(scalar);
         }
         if (acceptsExpressions(key)) {

@@ -4,7 +4,7 @@ handlers: []
 steps:
   - say: "/tmp/{{ name }}"
   - say: "{% if debug %}-v{% endif %}"
-  - say: "{{range .items}}{{ .metadata.name }}{{end}} and ${{ '{{ name }}' }} are not Jinja"
+  - say: "{{range .items}}{{ .metadata.name }}{{end}}"
   - shell: id
   - community.general.ufw: {state: enabled}
   - ansible.builtin.say: hello

@@ -10,17 +10,17 @@ steps:
       mode: slow-start
       probe: https://127.0.0.1:2379/health
       probes:
-        - {url: "${{ host.name }}:2379", within: "${{ inputs.wait }}"}
+        - {url: "{{ inventory_hostname }}:2379", within: "{{ inputs.wait }}"}
         - {url: x}
-      labels: {a: "1", b: "${{ run.id }}"}
-      members: ${{ inputs.words }}
-  - configure: {mode: "${{ inputs.mode }}", members: ["${{ inputs.words[0] + '-x' }}"]}
-  - log-in: {user: root, password: "${{ inputs.password }}"}
+      labels: {a: "1", b: "{{ run.id }}"}
+      members: "{{ inputs.words }}"
+  - configure: {mode: "{{ inputs.mode }}", members: ["{{ inputs.words[0] + '-x' }}"]}
+  - log-in: {user: root, password: "{{ inputs.password }}"}
   - say: 1.20
   - say: >-
-      folded ${{ host.name
+      folded {{ inventory_hostname
       + "!" }} and
-      ${{ size(host.groups) }} groups
-  - say: "{{ .notOurs }} ${{ '}}' }}"
-  - say: ${{ vars.missing_one }}
-  - say: {text: x, times: "${{ size(inputs.words) - 2 }}"}
+      {{ group_names | length }} groups
+  - say: "{% raw %}{{ .notOurs }}{% endraw %} {{ '}}' }}"
+  - say: "{{ missing_one }}"
+  - say: {text: x, times: "{{ inputs.words | length - 2 }}"}

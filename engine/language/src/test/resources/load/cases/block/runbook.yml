@@ -3,14 +3,14 @@ hosts: cp1
 steps:
   - name: Outer
     hosts: etcd
-    when: vars.zone == "east"
+    when: zone == "east"
     timeout: 1m
     tags: outer
     on_failure: stop
     block:
       - id: restored
         restore: a.db
-      - when: host.name != "cp1"
+      - when: inventory_hostname != "cp1"
         tags: inner
         block:
           - name: Overrides
@@ -18,4 +18,4 @@ steps:
             timeout: 5s
             on_failure: rollback
             say: never
-  - say: IDs are visible after their block, ${{ steps.restored.folder }}
+  - say: IDs are visible after their block, {{ steps.restored.folder }}

@@ -11,7 +11,7 @@ steps:
     id: task
     with: {count: many, mode: quick, cuont: 1}
     say: hello
-  - say: ${{ steps.task.revison }} ${{ steps.inner.revision }}
+  - say: "{{ steps.task.revison }} {{ steps.inner.revision }}"
   - configure:
       mode: fast
-      members: ${{ steps.task.revision }}
+      members: "{{ steps.task.revision }}"

@@ -4,6 +4,6 @@ inputs:
 steps:
   - id: inner
     restore: a.db
-  - say: ${{ inputs.private }}
+  - say: "{{ inputs.private }}"
 outputs:
-  revision: ${{ steps.inner.revision }}
+  revision: "{{ steps.inner.revision }}"

@@ -5,11 +5,11 @@ vars: {zone: not visible in included files}
 steps:
   - id: first
     include: tasks/restore.yml
-    with: {snapshot: "${{ host.name }}.db"}
+    with: {snapshot: "{{ inventory_hostname }}.db"}
   - id: second
     include: tasks/restore.yml
     with: {snapshot: b.db, bump: 7}
-  - say: ${{ steps.first.folder }} and ${{ steps.second.folder }}
+  - say: "{{ steps.first.folder }} and {{ steps.second.folder }}"
   - name: A shipped runbook uses its own hosts
     include: greet
   - name: The hosts of an include take precedence

@@ -1,4 +1,4 @@
 hosts: cluster:alone
 steps:
-  - say: "${{ host.name }} ${{ vars.ansible_port }}"
-    when: has(vars.ansible_port)
+  - say: "{{ inventory_hostname }} {{ ansible_port }}"
+    when: ansible_port is defined

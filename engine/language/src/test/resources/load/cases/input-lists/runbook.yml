@@ -5,6 +5,6 @@ inputs:
   json: list
   yaml: list
   one: list
-  none: list
+  empty: list
 steps:
   - say: one

@@ -7,20 +7,20 @@ inputs:
   long: {type: string, default: long}
   hidden: {type: secret, required: false}
 steps:
-  - name: ${{ inputs.list }}
+  - name: "{{ inputs.list }}"
     say: a
   - say: b
-    hosts: ${{ inputs.where }}
+    hosts: "{{ inputs.where }}"
   - say: c
-    hosts: ${{ inputs.pattern }}
+    hosts: "{{ inputs.pattern }}"
   - say: d
-    timeout: ${{ inputs.long }}
+    timeout: "{{ inputs.long }}"
   - say: e
-    name: a ${{ inputs.hidden }}
+    name: a {{ inputs.hidden }}
   - say: f
-    id: f${{ inputs.long }}
+    id: f{{ inputs.long }}
   - restore: {snapshot: a.db}
     id: restored
   - say: g
-    name: ${{ steps.restored.folder }} on ${{ host.name }}
-    hosts: ["${{ vars.rack }}"]
+    name: "{{ steps.restored.folder }} on {{ inventory_hostname }}"
+    hosts: ["{{ rack }}"]

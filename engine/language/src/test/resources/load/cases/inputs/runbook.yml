@@ -10,8 +10,8 @@ inputs:
   password: secret
   optional: {type: int, required: false}
 steps:
-  - say: ${{ string(inputs.flag) }} ${{ inputs.wait }} ${{ inputs.snapshot + "!" }} ${{ inputs.wait + "!" }}
+  - say: '{{ inputs.flag }} {{ inputs.wait }} {{ inputs.snapshot + "!" }} {{ inputs.wait + "!" }}'
   - say: absent
-    when: inputs.optional == null
+    when: inputs.optional is undefined
   - say: small
-    when: ${{ inputs.count < 10 }}
+    when: "{{ inputs.count < 10 }}"

@@ -1,4 +1,4 @@
 hosts: kube_control_plane
 steps:
-  - say: "${{ vars.x }}"
-    when: has(vars.x)
+  - say: "{{ x }}"
+    when: x is defined

@@ -2,9 +2,9 @@ hosts: etcd
 vars:
   eleven: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
 steps:
-  - loop: ${{ vars.eleven }}
+  - loop: "{{ eleven }}"
     block:
-      - loop: ${{ vars.eleven }}
+      - loop: "{{ eleven }}"
         block:
-          - loop: ${{ vars.eleven }}
+          - loop: "{{ eleven }}"
             say: hello

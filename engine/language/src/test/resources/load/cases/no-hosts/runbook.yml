@@ -2,7 +2,7 @@ name: x
 steps:
   - stop-apiserver:
   - {stop-apiserver: , hosts: etcd}
-  - name: on ${{ host.name }}
-    hosts: ${{ inputs.where }}
-    timeout: ${{ inputs.x }}
+  - name: on {{ inventory_hostname }}
+    hosts: "{{ inputs.where }}"
+    timeout: "{{ inputs.x }}"
     stop-apiserver:

@@ -2,4 +2,4 @@ name: Many
 hosts: etcd
 steps:
   - resotre: x.db
-  - say: ${{ inputs.x }}
+  - say: "{{ inputs.x }}"

@@ -1,19 +1,19 @@
-name: Variables for ${{ vars.version }}
-hosts: ${{ vars.target }}
+name: Variables for {{ version }}
+hosts: "{{ target }}"
 inputs:
   port: {type: int, default: 2379}
 vars:
   target: etcd
-  version: 1.30
+  version: "1.30"
   zone: overrides the inventory
-  url: https://${{ vars.ip }}:${{ inputs.port }}
-  labels: {url: "${{ vars.url }}", version: "${{ vars.version }}"}
+  url: https://{{ ip }}:{{ inputs.port }}
+  labels: {url: "{{ url }}", version: "{{ version }}"}
 steps:
-  - say: ${{ vars.zone }}, ${{ vars.labels.url }}, ${{ has(vars.url) }}
-  - vars: {version: "${{ vars.version }}.1"}
-    say: ${{ vars.version }}
+  - say: "{{ zone }}, {{ labels.url }}, {{ url is defined }}"
+  - vars: {version: "{{ version }}.1"}
+    say: "{{ version }}"
   - configure:
       mode: fast
-      labels: ${{ vars.labels }}
-      members: ${{ groups.etcd }}
-  - say: ${{ groups.etcd.filter(peer, peer != host.name).map(peer, hostvars[peer].ip).join(",") }}
+      labels: "{{ labels }}"
+      members: "{{ groups.etcd }}"
+  - say: '{{ groups.etcd | reject("eq", inventory_hostname) | map("extract", hostvars, "ip") | join(",") }}'

@@ -19,10 +19,10 @@ steps:
     hosts: cp1
   - configure: {mode: fast, probe: {within: 1m}, probes: [{url: a, within: 5 minutes}]}
     hosts: cp1
-  - say: ${{ inputs.count }}
+  - say: "{{ inputs.count }}"
     hosts: cp1
     when: inputs.text
-  - say: {text: x, times: "${{ inputs.text }}"}
-    when: ${{ inputs.bad }} == 1
+  - say: {text: x, times: "{{ inputs.text }}"}
+    when: "{{ inputs.bad }} == 1"
     hosts: cp1
   - just text

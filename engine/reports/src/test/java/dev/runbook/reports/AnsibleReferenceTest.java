@@ -39,7 +39,7 @@ class AnsibleReferenceTest {
             case MODULE -> "Modules";
             case PARAMETER -> "Module parameters";
             case VARIABLE -> "Variables";
-            case FILTER -> "Filters and tests in the runbook file";
+            case FILTER -> "Filters and tests";
         };
     }
 

@@ -5,7 +5,6 @@ import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Sha256;
-import dev.runbook.formats.yaml.YamlDialect;
 import dev.runbook.formats.yaml.YamlDocument;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
@@ -160,7 +159,7 @@ final class HostFactGatherer {
                 new Sequence(
                         text.position(),
                         list.stream().map(HostFactGatherer::toYaml).toList());
-            case Long _ -> YamlDocument.createPlainScalar(PROBE, text.text(), YamlDialect.RUNBOOK);
+            case Long _ -> YamlDocument.createPlainScalar(PROBE, text.text());
             case Object _ -> text;
         };
     }

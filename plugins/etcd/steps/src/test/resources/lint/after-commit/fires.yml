@@ -5,7 +5,7 @@ inputs:
 steps:
   - preflight:
   - snapshot: {if_possible: true}
-  - restore: ${{ inputs.snapshot }}
+  - restore: "{{ inputs.snapshot }}"
   - stop-apiserver:
     hosts: kube_control_plane
   - stop-etcd:
@@ -13,7 +13,7 @@ steps:
   - start-etcd:
   - verify:
   - commit:
-  - restore: ${{ inputs.snapshot }}
+  - restore: "{{ inputs.snapshot }}"
   - start-apiserver:
     hosts: kube_control_plane
   - verify: {etcd: false, api_server: true}

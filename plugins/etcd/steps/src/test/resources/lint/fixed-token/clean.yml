@@ -5,13 +5,13 @@ inputs:
 steps:
   - preflight:
   - snapshot: {if_possible: true}
-  - restore: ${{ inputs.snapshot }}
+  - restore: "{{ inputs.snapshot }}"
     id: restored
   - stop-apiserver:
     hosts: kube_control_plane
   - stop-etcd:
   - patch-manifest:
-      flags: {initial-cluster-token: "${{ steps.restored.token }}"}
+      flags: {initial-cluster-token: "{{ steps.restored.token }}"}
   - switch-data:
   - start-etcd:
   - verify:

@@ -4,7 +4,7 @@ inputs:
   snapshot: {type: path, required: true}
 steps:
   - preflight:
-  - restore: ${{ inputs.snapshot }}
+  - restore: "{{ inputs.snapshot }}"
   - stop-apiserver:
     hosts: kube_control_plane
   - stop-etcd:

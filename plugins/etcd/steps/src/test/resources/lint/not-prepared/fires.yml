@@ -9,7 +9,7 @@ steps:
     hosts: kube_control_plane
   - stop-etcd:
   - switch-data:
-  - restore: ${{ inputs.snapshot }}
+  - restore: "{{ inputs.snapshot }}"
   - start-etcd:
   - verify:
   - commit:

@@ -5,7 +5,7 @@ inputs:
 steps:
   - preflight:
   - snapshot: {if_possible: true}
-  - restore: ${{ inputs.snapshot }}
+  - restore: "{{ inputs.snapshot }}"
   - stop-apiserver:
     hosts: kube_control_plane
   - stop-etcd:

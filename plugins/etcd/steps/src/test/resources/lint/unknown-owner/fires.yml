@@ -3,4 +3,4 @@ hosts: etcd
 inputs:
   key: path
 steps:
-  - copy: {src: "${{ inputs.key }}", dest: /etc/ssl/etcd/server.key, mode: "0600"}
+  - copy: {src: "{{ inputs.key }}", dest: /etc/ssl/etcd/server.key, mode: "0600"}

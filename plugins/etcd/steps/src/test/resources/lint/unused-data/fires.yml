@@ -4,5 +4,5 @@ inputs:
   snapshot: {type: path, required: true}
 steps:
   - preflight:
-  - restore: ${{ inputs.snapshot }}
+  - restore: "{{ inputs.snapshot }}"
   - verify:

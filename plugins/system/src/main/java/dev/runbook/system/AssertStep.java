@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class AssertStep extends AbstractStepType<AssertStep.Parameters> {
     /** The parameters of the assert step, which are named as in Ansible. */
     public record Parameters(
-            @Doc("A CEL condition, or a list of conditions that must all be true.")
+            @Doc("A Jinja condition, or a list of conditions that must all be true.")
             List<RunTimeExpression> that,
 
             @Doc("The message to show if a condition is false.")

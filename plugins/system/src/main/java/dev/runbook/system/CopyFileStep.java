@@ -11,6 +11,7 @@ import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.LocalFileChecks;
+import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.RelativeToRunbook;
 import dev.runbook.api.step.StepConditions;
@@ -45,7 +46,7 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
                     + " missing.")
             String dest,
 
-            @Doc(PathSteps.FILE_MODE_DOC + " `preserve` uses the mode of `src`.")
+            @Doc(PathSteps.FILE_MODE_DOC + " `preserve` uses the mode of `src`.") @OctalMode
             Optional<String> mode,
 
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
@@ -64,6 +65,7 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
             Optional<String> srcHost,
 
             @Doc("Mode of the directories that are uploaded, and of a `dest` directory that the step creates.")
+            @OctalMode
             Optional<String> directoryMode) {
         public Parameters {
             PathSteps.validatePath("dest", dest);

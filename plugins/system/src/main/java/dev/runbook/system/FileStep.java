@@ -9,6 +9,7 @@ import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
@@ -44,6 +45,7 @@ public final class FileStep extends AbstractStepType<FileStep.Parameters> {
             @Doc("Mode, in octal or symbolic as in `u=rwX,go=rX`. By default, an existing path keeps its mode. The"
                     + " mode of a new path follows from the host's umask or the default ACL of its directory, and"
                     + " is usually 0755 for a directory and 0644 for a file.")
+            @OctalMode
             Optional<String> mode,
 
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,

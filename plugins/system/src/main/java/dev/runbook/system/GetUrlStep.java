@@ -11,6 +11,7 @@ import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepContext;
@@ -61,7 +62,7 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
                     + " md5, sha1, sha224, sha256, sha384 or sha512.")
             String checksum,
 
-            @Doc(PathSteps.FILE_MODE_DOC) Optional<String> mode,
+            @Doc(PathSteps.FILE_MODE_DOC) @OctalMode Optional<String> mode,
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
             @Doc(PathSteps.GROUP_DOC) Optional<String> group,
 

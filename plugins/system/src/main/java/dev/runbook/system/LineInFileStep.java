@@ -8,6 +8,7 @@ import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class LineInFileStep extends AbstractStepType<LineInFileStep.Parame
             @Doc(FileEditPlanner.CREATE_DOC) @Default("false")
             boolean create,
 
-            @Doc(PathSteps.FILE_MODE_DOC) Optional<String> mode,
+            @Doc(PathSteps.FILE_MODE_DOC) @OctalMode Optional<String> mode,
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
             @Doc(PathSteps.GROUP_DOC) Optional<String> group,
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,

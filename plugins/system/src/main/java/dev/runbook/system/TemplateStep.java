@@ -6,6 +6,7 @@ import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.RelativeToRunbook;
 import dev.runbook.api.step.StepConditions;
@@ -17,10 +18,8 @@ import java.util.Optional;
 /** Writes a file on a host from a template. The runbook loader reads the template and checks its expressions. */
 public final class TemplateStep extends AbstractStepType<TemplateStep.Parameters> {
     public record Parameters(
-            @Doc("Template file on the controller. A relative path starts in the directory of the runbook. A file"
-                    + " that ends in .j2 is a Jinja template, and its path can contain expressions. Any other file"
-                    + " can contain the same expressions as a step parameter. The line endings of a file with"
-                    + " expressions are converted to LF.")
+            @Doc("Jinja template on the controller. A relative path starts in the directory of the runbook. The line"
+                    + " endings of a file with Jinja tags are converted to LF.")
             @RelativeToRunbook(template = true)
             RenderedTemplate src,
 
@@ -29,7 +28,7 @@ public final class TemplateStep extends AbstractStepType<TemplateStep.Parameters
                     + " is missing.")
             String dest,
 
-            @Doc(PathSteps.FILE_MODE_DOC) Optional<String> mode,
+            @Doc(PathSteps.FILE_MODE_DOC) @OctalMode Optional<String> mode,
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
             @Doc(PathSteps.GROUP_DOC) Optional<String> group,
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,

@@ -20,6 +20,7 @@ import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.LocalFileChecks;
+import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.OneOrMany;
 import dev.runbook.api.step.RelativeToRunbook;
 import dev.runbook.api.step.StepContext;
@@ -63,6 +64,7 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
 
             @Doc("Mode of every extracted file and directory, in octal or symbolic as in `u=rwX,go=rX`. Defaults to"
                     + " the modes in the archive.")
+            @OctalMode
             Optional<String> mode,
 
             @Doc("Name or ID of the owner of the extracted paths. By default, root gets the owners that a tar"

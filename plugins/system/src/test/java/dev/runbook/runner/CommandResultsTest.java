@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,8 +28,8 @@ class CommandResultsTest extends LocalShellsTestBase {
                 hosts: a
                 command: {argv: [sh, -c, 'echo "$STATE"; echo warning >&2; exit 3'], read_only: true, ok_codes: [0, 3]}
                 environment: {STATE: ready, PATH: /bin}
-              - assert: {that: [steps.state.stdout == vars.expected, steps.state.code == 3, host.name != "c"]}
-              - debug: "${{ host.name }} saw ${{ steps.state.stderr }}"
+              - assert: {that: [steps.state.stdout == expected, steps.state.code == 3, inventory_hostname != "c"]}
+              - debug: "{{ inventory_hostname }} saw {{ steps.state.stderr }}"
             """);
 
         assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
@@ -44,20 +45,20 @@ class CommandResultsTest extends LocalShellsTestBase {
               - id: printed
                 command: {argv: [sh, -c, 'echo $A $B $C $D $E'], read_only: true}
                 environment: {E: step}
-              - debug: ${{ steps.printed.stdout }}
+              - debug: '{{ steps.printed.stdout }}'
             """);
 
         apply("""
-            environment: {A: "runbook-${{ host.name }}", B: runbook}
+            environment: {A: "runbook-{{ inventory_hostname }}", B: runbook}
             probes: {p: {argv: [sh, -c, 'echo $A $B']}}
             steps:
               - hosts: a
                 vars: {shared: {B: block, C: block}}
-                environment: ${{ vars.shared }}
+                environment: '{{ shared }}'
                 block:
                   - {include: print.yml, environment: {C: include, D: include}}
               - {hosts: b, id: after, command: {argv: [sh, -c, 'echo $B$C'], read_only: true}}
-              - {hosts: b, debug: "${{ steps.after.stdout }}, ${{ probes.p.stdout }}"}
+              - {hosts: b, debug: "{{ steps.after.stdout }}, {{ probes.p.stdout }}"}
             """);
 
         assertThat(messages).containsExactly("a: runbook-a block include file step", "b: runbook, runbook-b runbook");
@@ -65,7 +66,7 @@ class CommandResultsTest extends LocalShellsTestBase {
 
     @Test
     void runsStepOnlyIfEveryListedConditionHolds() throws Exception {
-        apply("steps: [{debug: ran, when: [vars.expected == 'ready', host.name == 'b']}]");
+        apply("steps: [{debug: ran, when: [expected == 'ready', inventory_hostname == 'b']}]");
 
         assertThat(messages).containsExactly("b: ran");
     }
@@ -74,13 +75,13 @@ class CommandResultsTest extends LocalShellsTestBase {
     void parsesJsonOutputOfProbesAndSteps() throws Exception {
         apply("""
             vars: {json: '[{"id": 18446744073709551615, "size": 7, "owner": null, "urls": ["x", "y"]}]'}
-            probes: {p: {argv: [echo, "${{ vars.json }}"]}}
+            probes: {p: {argv: [echo, "{{ json }}"]}}
             steps:
-              - {hosts: a, loop: "${{ fromJson(probes.p.stdout)[0].urls }}", debug: "${{ item }}"}
-              - {hosts: a, id: c, command: {argv: [echo, "${{ vars.json }}"], read_only: true}}
+              - {hosts: a, loop: "{{ (probes.p.stdout | from_json)[0].urls }}", debug: "{{ item }}"}
+              - {hosts: a, id: c, command: {argv: [echo, "{{ json }}"], read_only: true}}
               - hosts: a
-                assert: {that: "fromJson(steps.c.stdout).all(m, m.size + 1 == 8 && m.owner == null)"}
-              - {hosts: a, debug: "${{ fromJson(steps.c.stdout)[0].id }}"}
+                assert: {that: "(steps.c.stdout | from_json)[0].size + 1 == 8 and (steps.c.stdout | from_json)[0].owner is none"}
+              - {hosts: a, debug: "{{ (steps.c.stdout | from_json)[0].id }}"}
             """);
 
         assertThat(messages).containsExactly("a: x", "a: y", "a: 18446744073709551615");
@@ -91,7 +92,7 @@ class CommandResultsTest extends LocalShellsTestBase {
         apply("""
             vars: {list: [outer]}
             steps:
-              - {hosts: a, vars: {list: [x, y], text: "item ${{ item }}"}, loop: "${{ vars.list }}", debug: "${{ vars.text }}"}
+              - {hosts: a, vars: {list: [x, y], text: "item {{ item }}"}, loop: "{{ list }}", debug: "{{ text }}"}
             """);
 
         assertThat(messages).containsExactly("a: item x", "a: item y");
@@ -101,11 +102,35 @@ class CommandResultsTest extends LocalShellsTestBase {
     void collectsResultOfEachLoopIteration() throws Exception {
         apply("""
             steps:
-              - {id: each, hosts: a, loop: [x, y], command: {argv: [echo, "${{ item }}"], read_only: true}}
-              - {hosts: a, debug: "${{ steps.each.stdout.join('+') }}"}
+              - {id: each, hosts: a, loop: [x, y], command: {argv: [echo, "{{ item }}"], read_only: true}}
+              - {hosts: a, debug: "{{ steps.each.stdout | join('+') }}"}
             """);
 
         assertThat(messages).containsExactly("a: x+y");
+    }
+
+    @Test
+    void neverEvaluatesOutputOfHost() throws Exception {
+        apply("""
+            probes: {p: {argv: [echo, !unsafe "{{ 6 * 7 }}'"]}}
+            vars: {seen: "{{ probes.p.stdout }}", ports: {80: plain}}
+            steps:
+              - {hosts: a, id: c, loop: ["{{ seen }}"], command: {argv: [echo, "{{ item }}"], read_only: true}}
+              - {hosts: a, debug: "{{ seen }} {{ steps.c.stdout[0] }} {{ ports[80] }} {{ hostvars[inventory_hostname].expected }}"}
+            """);
+
+        assertThat(messages).containsExactly("a: {{ 6 * 7 }}' {{ 6 * 7 }}' plain ready");
+    }
+
+    @Test
+    void readsIntegerVariableAsOctalMode() throws Exception {
+        apply("""
+            vars: {bits: 0640}
+            steps: [{hosts: a, copy: {dest: DIR/out, content: x, mode: "{{ bits }}"}}]
+            """);
+
+        assertThat(Files.getPosixFilePermissions(directory.resolve("out")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
     }
 
     @Test
@@ -113,7 +138,7 @@ class CommandResultsTest extends LocalShellsTestBase {
         var result = apply("""
             steps:
               - {id: made, hosts: a, command: {argv: [mkdir, -v, DIR/new], undo: [rmdir, DIR/new]}}
-              - {hosts: a, assert: {that: steps.made.code == 1, fail_msg: "unexpected status ${{ steps.made.code }}"}}
+              - {hosts: a, assert: {that: steps.made.code == 1, fail_msg: "unexpected status {{ steps.made.code }}"}}
             """);
 
         assertThat(getFailure(result).summary())
@@ -134,7 +159,7 @@ class CommandResultsTest extends LocalShellsTestBase {
         var result = apply("""
             steps:
               - {id: long, hosts: a, command: {argv: [seq, 100000], read_only: true}}
-              - {hosts: a, assert: {that: "!steps.long.stdout.contains('error')"}}
+              - {hosts: a, assert: {that: "'error' not in steps.long.stdout"}}
             """);
 
         assertThat(getFailure(result).summary()).startsWith("the output is longer than 32 KiB");
@@ -164,7 +189,7 @@ class CommandResultsTest extends LocalShellsTestBase {
                 delay: 1s
               - hosts: a
                 command: {argv: [sh, -c, 'echo >>tries; wc -l <tries'], chdir: DIR, read_only: true}
-                until: int(result.stdout) >= 4
+                until: result.stdout | int >= 4
                 delay: 1s
             """);
 
@@ -186,8 +211,8 @@ class CommandResultsTest extends LocalShellsTestBase {
     void stopsRetryingWhenAnotherHostFails() throws Exception {
         var result = apply("""
             steps:
-              - command: {argv: [test, "${{ host.name }}", =, c], read_only: true}
-                retries: "${{ host.name == 'a' ? 1 : 1000 }}"
+              - command: {argv: [test, "{{ inventory_hostname }}", =, c], read_only: true}
+                retries: "{{ 1 if inventory_hostname == 'a' else 1000 }}"
                 delay: 1s
             """);
 
@@ -199,7 +224,7 @@ class CommandResultsTest extends LocalShellsTestBase {
         var result = apply("""
             steps:
               - {id: optional, hosts: a, on_failure: continue, command: {argv: [sh, -c, 'echo broken >&2; exit 7'], irreversible: true}}
-              - {hosts: a, debug: "status ${{ steps.optional.code }}"}
+              - {hosts: a, debug: "status {{ steps.optional.code }}"}
             """);
 
         assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
@@ -222,7 +247,7 @@ class CommandResultsTest extends LocalShellsTestBase {
                     """
                     steps:
                       - {id: echo, hosts: a, uri: {url: "URL", method: PUT, body: "@one\\ntwo", status_code: [503]}}
-                      - {hosts: a, debug: "${{ steps.echo.status }} ${{ steps.echo.body }}"}
+                      - {hosts: a, debug: "{{ steps.echo.status }} {{ steps.echo.body }}"}
                       - {hosts: a, uri: "URL", retries: 0}
                     """.replace("URL", "http://127.0.0.1:" + server.getAddress().getPort()));
 
@@ -251,7 +276,7 @@ class CommandResultsTest extends LocalShellsTestBase {
             apply("""
                 steps:
                   - {id: sent, hosts: a, uri: {url: "http://127.0.0.1:%d", method: %s, headers: {X-Empty: ""}}}
-                  - {hosts: a, debug: "${{ steps.sent.body }}"}
+                  - {hosts: a, debug: "{{ steps.sent.body }}"}
                 """.formatted(server.getAddress().getPort(), method));
 
             assertThat(messages).containsExactly("a: " + length + " []");
@@ -280,15 +305,15 @@ class CommandResultsTest extends LocalShellsTestBase {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        when: host.name == "b"                 | b
-        when: host.name != "c"                 | a
-        when: host.name == "b", delegate_to: a | b
+        when: inventory_hostname == "b"                 | b
+        when: inventory_hostname != "c"                 | a
+        when: inventory_hostname == "b", delegate_to: a | b
         """)
     void runsOnceForFirstHostWhoseConditionHolds(String keys, String expected) throws Exception {
         apply("""
             steps:
-              - {id: once, run_once: true, %s, command: {argv: [echo, "${{ host.name }}"], read_only: true}}
-              - debug: "${{ steps.once.stdout }}"
+              - {id: once, run_once: true, %s, command: {argv: [echo, "{{ inventory_hostname }}"], read_only: true}}
+              - debug: "{{ steps.once.stdout }}"
             """.formatted(keys));
 
         assertThat(messages).containsExactlyInAnyOrder("a: " + expected, "b: " + expected);
@@ -310,7 +335,7 @@ class CommandResultsTest extends LocalShellsTestBase {
             steps: [{hosts: a, command: {argv: ["false"], read_only: true}}]
             finally:
               - {name: Fail, command: {argv: ["false"], read_only: true}}
-              - {name: Mark, command: {argv: [touch, "DIR/${{ run.outcome }}"], irreversible: true}}
+              - {name: Mark, command: {argv: [touch, "DIR/{{ run.outcome }}"], irreversible: true}}
               - {when: run.outcome == "succeeded", debug: unreachable}
             """);
 
@@ -343,13 +368,13 @@ class CommandResultsTest extends LocalShellsTestBase {
 
     private static final String PROBED_RUNBOOK = """
         probes:
-          pending: {argv: [test, -e, "DIR/pending-${{ host.name }}"], ok_codes: [0, 1]}
+          pending: {argv: [test, -e, "DIR/pending-{{ inventory_hostname }}"], ok_codes: [0, 1]}
           names: {hosts: a, argv: [printf, 'x\\ny\\n']}
           clock: {argv: [date, +%N]}
         steps:
           - when: probes.pending.code == 0
-            loop: ${{ probes.names.stdout_lines }}
-            debug: ${{ item }}
+            loop: '{{ probes.names.stdout_lines }}'
+            debug: '{{ item }}'
         """;
 
     @Test
@@ -390,43 +415,36 @@ class CommandResultsTest extends LocalShellsTestBase {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         run-time-value   | steps: [{id: c, command: {argv: [id], read_only: true}}, {when: steps.c.code == 0, debug: x}]
-        run-time-value   | steps: [{id: c, command: {argv: [id], read_only: true}}, {loop: "${{ steps.c.stdout_lines }}", debug: x}]
-        run-time-value   | steps: [{id: c, command: {argv: [id], read_only: true}}, {uri: "http://x/${{ steps.c.stdout }}"}]
-        secret-use       | steps: [{command: {argv: [echo, "a ${{ inputs.token }}"], read_only: true}}]
-        secret-use       | steps: [{debug: "${{ inputs.token }}"}]
-        secret-use       | steps: [{vars: {copy: "a ${{ inputs.token }}"}, debug: x}]
+        run-time-value   | steps: [{id: c, command: {argv: [id], read_only: true}}, {loop: "{{ steps.c.stdout_lines }}", debug: x}]
+        run-time-value   | steps: [{id: c, command: {argv: [id], read_only: true}}, {uri: "http://x/{{ steps.c.stdout }}"}]
+        secret-use       | steps: [{command: {argv: [echo, "a {{ inputs.token }}"], read_only: true}}]
+        secret-use       | steps: [{debug: "{{ inputs.token }}"}]
+        secret-use       | steps: [{vars: {copy: "a {{ inputs.token }}"}, debug: x}]
         invalid-value    | steps: [{command: {argv: [id], irreversible: true}, retries: 2}]
         invalid-value    | steps: [{command: {argv: [id], irreversible: true, repeatable: true}, until: result.code == 0}]
         invalid-value    | steps: [{command: {argv: [id], read_only: true}, environment: {a b: c}}]
         unknown-field    | steps: [{command: {argv: [id], read_only: true, retries: 2}}]
         invalid-value    | steps: [{block: [{debug: x}], environment: {a b: c}}]
-        expression-failed | steps: [{hosts: a, debug: "${{ fromJson('{') }}"}]
-        jinja-syntax     | steps: [{command: "{{ x }} -v"}]
+        expression-failed | `steps: [{hosts: a, debug: "{{ '{' | from_json }}"}]`
         wrong-type       | steps: [{debug: x}]; environment: [a]
         invalid-value    | steps: [{file: {path: /tmp/x, state: link}}]
         invalid-value    | steps: [{wait-for: {url: "https://user:password@127.0.0.1/"}}]
         wrong-file-type  | steps: [{hosts: a, file: {path: DIR/runbook.yml, state: link, src: x}}]
-        jinja-syntax     | steps: [{debug: x, when: "{{ x }}"}]
-        jinja-syntax     | steps: [{debug: x, when: ["{{ x }}"]}]
-        jinja-syntax     | steps: [{debug: x, hosts: "{{ x }}"}]
-        jinja-syntax     | steps: [{debug: x, hosts: ["{{ x }}"]}]
-        jinja-syntax     | steps: [{debug: x, delegate_to: "{{ x }}"}]
-        jinja-syntax     | steps: [{debug: x, timeout: "{{ x }}"}]
-        jinja-syntax     | steps: [{debug: "${{ item }}", loop: "{{ x }}"}]
-        jinja-syntax     | steps: [{debug: x, loop: "${{ vars.list }}", vars: {list: "{{ x }}"}}]
-        jinja-syntax     | steps: [{include: "{{ x }}.yml"}]
-        jinja-syntax     | steps: [{assert: {that: "{{ x }}"}}]
-        jinja-syntax     | steps: [{copy: {dest: "{{ x }}", content: x}}]
-        jinja-syntax     | steps: [{template: {dest: /tmp/x, src: "{{ x }}"}}]
-        jinja-syntax     | steps: [{command: {argv: [id], read_only: true}, retries: "{{ x }}"}]
+        former-syntax    | steps: [{debug: "${{ inputs.token }}", when: "a && b"}, {debug: "${{ host.name }}"}]
+        unknown-variable | steps: [{hosts: a, debug: x, when: "{{ x }}"}]
+        unknown-variable | steps: [{hosts: a, id: c, command: {argv: [id], read_only: true}}, {hosts: a, debug: "{{ steps.c.code }} {{ x }}"}]
+        wrong-type       | steps: [{hosts: a, debug: x, when: expected}]
+        wrong-type       | steps: [{hosts: a, assert: {that: expected}}]
+        expression-not-allowed | steps: [{debug: x, hosts: "{{ x }}"}]
+        expression-not-allowed | steps: [{include: "{{ x }}.yml"}]
         yaml-key         | steps: [{debug: {msg: {{ x }} }}]
         unknown-field    | steps: [{debug: x, retries: 2}]
-        unknown-name     | steps: [{debug: "${{ run.outcome }}"}]
-        unknown-name     | steps: [{debug: "${{ probes.missing.code }}"}]
+        unknown-name     | steps: [{debug: "{{ run.outcome }}"}]
+        unknown-name     | steps: [{debug: "{{ probes.missing.code }}"}]
         not-supported    | steps: [{copy: {dest: /tmp/x, content: x}, on_failure: continue}]
         not-supported    | steps: [{debug: x}]; finally: [{copy: {dest: /tmp/x, content: x}}]
         not-supported    | steps: [{debug: x}]; finally: [{hosts: a, debug: x}]
-        assertion-failed | steps: [{assert: {that: host.name == "a"}}]
+        assertion-failed | steps: [{assert: {that: inventory_hostname == "a"}}]
         probe-failed     | steps: [{debug: x}]; probes: {p: {hosts: a, argv: ["false"]}}
         """)
     void rejectsRunbookWithOneError(String code, String sections) throws Exception {
@@ -449,8 +467,8 @@ class CommandResultsTest extends LocalShellsTestBase {
         var steps = """
             steps:
               - {id: read, command: {argv: [cat, DIR/secret], read_only: true}}
-              - debug: {msg: "${{ probes.old.stdout }} and ${{ steps.read.stdout }}"}
-              - {hosts: a, command: {argv: [id], undo: [id]}, environment: {WORD: "${{ inputs.word }}"}}
+              - debug: {msg: "{{ probes.old.stdout }} and {{ steps.read.stdout }}"}
+              - {hosts: a, command: {argv: [id], undo: [id]}, environment: {WORD: "{{ inputs.word }}"}}
             """;
 
         var result = apply(probe + steps);

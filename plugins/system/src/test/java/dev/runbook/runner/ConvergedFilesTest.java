@@ -20,10 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConvergedFilesTest extends LocalShellsTestBase {
     private static final String HEADER = "inputs: {token: {type: secret}}\nsteps:\n";
     private static final String COPY =
-            "- {name: copy, copy: {dest: DIR/key, content: '${{ inputs.token }}', mode: '0600'}}\n";
+            "- {name: copy, copy: {dest: DIR/key, content: '{{ inputs.token }}', mode: '0600'}}\n";
     private static final String STEPS = """
         - {name: line, lineinfile: {path: DIR/conf, line: ours}}
-        - {name: block, blockinfile: {path: DIR/block, block: '${{ inputs.token }}', mode: '0600'}}
+        - {name: block, blockinfile: {path: DIR/block, block: '{{ inputs.token }}', mode: '0600'}}
         """ + COPY + """
         - {name: template, template: {src: key.j2, dest: DIR/out, mode: '0600'}}
         - {name: recurse, file: {path: DIR/tree, recurse: true, mode: 'u=rwX,go='}}
@@ -93,7 +93,7 @@ class ConvergedFilesTest extends LocalShellsTestBase {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "copy: {dest: DIR/key, content: 'other ${{ inputs.token }}', mode: '0600'}",
+                "copy: {dest: DIR/key, content: 'other {{ inputs.token }}', mode: '0600'}",
                 "command: {argv: [cp, DIR/conf, DIR/key], undo: ['true']}"
             })
     void writesFileAgainThatEarlierStepChanges(String earlier) throws Exception {
@@ -105,7 +105,7 @@ class ConvergedFilesTest extends LocalShellsTestBase {
     /** One drifted secret must not make the others look changed (compare databus23/helm-diff#103). */
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
-        true                   ; copy: {dest: DIR/ke, content: '${{ inputs.token }}', mode: '0600'} ; first
+        true                   ; copy: {dest: DIR/ke, content: '{{ inputs.token }}', mode: '0600'} ; first
         true                   ; copy: {dest: DIR/source/new, content: a}      ; first merge
         ln tree/sub/file alias ; file: {path: DIR/alias, mode: '0644'}         ; first recurse merge
         mv conf c && ln -s c conf ; file: {path: DIR/conf, src: key.j2, state: link} ; first line

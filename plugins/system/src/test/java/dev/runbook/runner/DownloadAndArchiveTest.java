@@ -62,7 +62,7 @@ class DownloadAndArchiveTest extends LocalShellsTestBase {
     @Test
     void downloadMeetsContract() throws Exception {
         StepContract.forSteps(
-                        "- get-url: {url: '%s/latest', dest: $DIR/file, checksum: 'sha256:%s', headers: {Token: '${{ inputs.token }}'}}"
+                        "- get-url: {url: '%s/latest', dest: $DIR/file, checksum: 'sha256:%s', headers: {Token: '{{ inputs.token }}'}}"
                                 .formatted(url, shell("sha256sum archive | head -c 64")))
                 .withFile("file", "old")
                 .withSecret("token", "tiger-lily")

@@ -78,17 +78,17 @@ class EvaluationLimitsTest extends LocalShellsTestBase {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
-        lists.range ; size(lists.range(2000000))
-        characters  ; ['xxxxxxxxxx'].map(s, s.replace('x', 'xxxxxxxxxx')).map(s, s.replace('x', 'xxxxxxxxxx')).map(s, s.replace('x', 'xxxxxxxxxx')).map(s, s.replace('x', 'xxxxxxxxxx')).map(s, s.replace('x', 'xxxxxxxxxx')).map(s, s.replace('x', 'xxxxxxxxxx')).map(s, [s, s])
+        characters ; 'x' * 9000000 + 'x' * 9000000
+        characters ; ['x' * 9000000] * 2
         """)
     void rejectsExpressionThatGrows(String reason, String expression) throws Exception {
         assertRejected(
-                NEVER, "steps: [{debug: \"${{ " + expression + " }}\"}]", "evaluation-limit", "runbook.yml:2:", reason);
+                NEVER, "steps: [{debug: \"{{ " + expression + " }}\"}]", "evaluation-limit", "runbook.yml:2:", reason);
     }
 
     @Test
     void rejectsExpressionThatDoesNotEnd() throws Exception {
-        var step = "steps: [{debug: '${{ [lists.range(99999)].all(r, r.all(i, r.all(j, j >= 0))) }}'}]";
+        var step = "steps: [{debug: '{{ range(99999) | unique }}'}]";
 
         assertRejected(SHORT, step, "evaluation-limit", "runbook.yml:2:", "CPU time");
     }
@@ -96,15 +96,15 @@ class EvaluationLimitsTest extends LocalShellsTestBase {
     @Test
     void rejectsChainOfVariablesThatDoubles() throws Exception {
         var chain = IntStream.range(0, 40)
-                .mapToObj(link -> ", v%d: '${{ vars.v%d }}${{ vars.v%d }}'".formatted(link + 1, link, link))
+                .mapToObj(link -> ", v%d: '{{ v%d }}{{ v%d }}'".formatted(link + 1, link, link))
                 .collect(Collectors.joining());
 
         assertRejected(
-                SHORT,
-                "vars: {v0: ''" + chain + "}\nsteps: [{debug: '${{ vars.v40 }}'}]",
+                NEVER,
+                "vars: {v0: x" + chain + "}\nsteps: [{debug: '{{ v40 }}'}]",
                 "evaluation-limit",
                 "runbook.yml:2:",
-                "CPU time");
+                "characters");
     }
 
     @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests consecutive file steps, which a host receives in one batch. */
 class FileStepBatchTest extends LocalShellsTestBase {
     private static String copy(String name, String content, String keywords) {
-        return "{copy: {dest: 'DIR/${{ host.name }}-" + name + "', content: " + content + "}" + keywords + "},";
+        return "{copy: {dest: 'DIR/{{ inventory_hostname }}-" + name + "', content: " + content + "}" + keywords + "},";
     }
 
     private static String rollOut(int files, String content) {
@@ -44,7 +44,8 @@ class FileStepBatchTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {", hosts: a", ", when: host.name == 'b'", ", on_failure: stop", ", run_once: true"})
+    @ValueSource(
+            strings = {", hosts: a", ", when: inventory_hostname == 'b'", ", on_failure: stop", ", run_once: true"})
     void keepsBarrierIfHostsDifferOrFailureIsNotRolledBack(String keywords) throws Exception {
         try (var prepared = prepare("steps: [" + copy("1", "x", "") + copy("2", "x", "") + copy("3", "x", keywords)
                 + copy("4", "x", "") + "]")) {

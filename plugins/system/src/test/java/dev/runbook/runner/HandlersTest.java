@@ -20,13 +20,13 @@ class HandlersTest extends LocalShellsTestBase {
         handlers:
           - name: reload
             command:
-              argv: &reload [sh, -c, 'cat DIR/${{ host.name }}.conf >>DIR/${{ host.name }}.log']
+              argv: &reload [sh, -c, 'cat DIR/{{ inventory_hostname }}.conf >>DIR/{{ inventory_hostname }}.log']
               undo: *reload
         steps:
         """;
     private static final String COMMAND = "- command: {argv: [echo], undo: ['true']}\n";
     private static final String CONFIGURE =
-            "- {copy: {dest: 'DIR/${{ host.name }}.conf', content: new}, notify: reload}\n";
+            "- {copy: {dest: 'DIR/{{ inventory_hostname }}.conf', content: new}, notify: reload}\n";
     private static final String FAIL = "- command: {argv: ['false'], read_only: true}\n";
 
     @BeforeEach
@@ -56,8 +56,8 @@ class HandlersTest extends LocalShellsTestBase {
 
     @Test
     void skipsFileHandlerThatDirectlyFollowsAnUnchangedFile() throws Exception {
-        apply("handlers: [{name: reload, copy: {dest: 'DIR/${{ host.name }}.log', content: ran}}]\nsteps:\n" + COMMAND
-                + CONFIGURE);
+        apply("handlers: [{name: reload, copy: {dest: 'DIR/{{ inventory_hostname }}.log', content: ran}}]\nsteps:\n"
+                + COMMAND + CONFIGURE);
 
         assertThat(directory.resolve("a.log")).exists();
         assertThat(directory.resolve("b.log")).doesNotExist();
@@ -82,11 +82,11 @@ class HandlersTest extends LocalShellsTestBase {
     void eachInclusionNotifiesItsOwnHandler() throws Exception {
         Files.writeString(directory.resolve("role.yml"), """
             inputs: {path: string}
-            steps: [{copy: {dest: '${{ inputs.path }}', content: new}, notify: report}]
-            handlers: [{name: report, debug: {msg: '${{ inputs.path }}'}}]
+            steps: [{copy: {dest: '{{ inputs.path }}', content: new}, notify: report}]
+            handlers: [{name: report, debug: {msg: '{{ inputs.path }}'}}]
             """);
 
-        apply("steps: [{include: role.yml, hosts: a, loop: [a, b], with: {path: 'DIR/${{ item }}.conf'}}]");
+        apply("steps: [{include: role.yml, hosts: a, loop: [a, b], with: {path: 'DIR/{{ item }}.conf'}}]");
 
         assertThat(messages).containsExactly("a: " + directory.resolve("a.conf"));
     }
@@ -99,16 +99,16 @@ class HandlersTest extends LocalShellsTestBase {
             defaults_from: defaults.yml
             steps:
               - hosts: a
-                loop: ${{ vars.services[vars.ansible_system] }}
-                debug: {msg: '${{ item.key }} ${{ item.value }} ${{ vars.expected }}'}
+                loop: '{{ services[ansible_system] }}'
+                debug: {msg: '{{ item.key }} {{ item.value }} {{ expected }}'}
             """);
 
-        assertThat(messages).containsExactly("a: web true ready");
+        assertThat(messages).containsExactly("a: web True ready");
     }
 
     @Test
     void gathersNoHostFactsUnlessTheyAreUsed() throws Exception {
-        try (var prepared = prepare("steps: [debug: {msg: '${{ vars.expected }}'}]")) {
+        try (var prepared = prepare("steps: [debug: {msg: '{{ expected }}'}]")) {
             assertThat(prepared.call().supplementaryPlanDataOrEmpty().probes()).isEmpty();
         }
     }

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a host stores only its own part of a plan, and that another controller can still take over the run. */
 class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener {
-    private static final String WRITE = "{copy: {dest: 'DIR/${{ host.name }}.conf', content: 'for ${{ host.name }}'}},";
+    private static final String WRITE =
+            "{copy: {dest: 'DIR/{{ inventory_hostname }}.conf', content: 'for {{ inventory_hostname }}'}},";
     private static final String STOP = "{command: {argv: [test, -e, DIR/fixed], read_only: true}, on_failure: stop},";
 
     private String run = "";
@@ -52,8 +53,8 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
             inputs: {word: {type: string}}
             probes: {found: {hosts: a, argv: [echo, canary-probe]}}
             steps:
-              - {hosts: a, name: canary-name, copy: {dest: DIR/a.conf, content: "canary-new ${{ inputs.word }}"}}
-              - {hosts: a, command: {argv: [echo, "${{ probes.found.stdout }}"], undo: [echo, canary-undo]}}
+              - {hosts: a, name: canary-name, copy: {dest: DIR/a.conf, content: "canary-new {{ inputs.word }}"}}
+              - {hosts: a, command: {argv: [echo, "{{ probes.found.stdout }}"], undo: [echo, canary-undo]}}
               - {hosts: a, delegate_to: localhost, command: {argv: [echo, canary-local], read_only: true}}
               - {hosts: b, copy: {dest: DIR/b.conf, content: for-b}}
             finally:

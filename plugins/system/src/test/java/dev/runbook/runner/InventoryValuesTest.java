@@ -45,68 +45,64 @@ class InventoryValuesTest extends LocalShellsTestBase {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
-        vars.peers.join(',')                              ; one,two
-        vars.ports.nested[0].second                       ; two
-        vars.alias.join(',')                              ; one,two
-        vars.flag == false                                ; true
-        vars.count + 1                                    ; 3
-        '[' + vars.padded + ']'                           ; [ two ]
-        vars.gaps[2]                                      ; three
-        vars.blanks.map(key, key).join(',')               ; key
-        has(vars.filtered) && 'bad' in vars.map           ; true
-        has(vars.missing) ? vars.missing : 'default'      ; default
-        vars.map.good + vars.list[0]                      ; oneone
-        size(vars.list)                                   ; 2
-        vars.map.map(key, key).join(',')                  ; good,bad
-        host.name == 'a' ? 'unused' : vars.filtered       ; unused
-        host.name == 'a' || vars.filtered == 'x'          ; true
-        hostvars[host.name].ip                            ; 10.0.0.1
+        peers | join(',')                                 ; one,two
+        ports.nested[0].second                            ; two
+        alias | join(',')                                 ; one,two
+        flag == false                                     ; True
+        count + 1                                         ; 3
+        '[' + padded + ']'                                ; [ two ]
+        gaps[2]                                           ; three
+        blanks | join(',')                                ; key
+        'bad' in map                                      ; True
+        missing | default('default')                      ; default
+        map.good + vars['base']                           ; onetwo
+        map | join(',')                                   ; good,bad
+        'unused' if inventory_hostname == 'a' else filtered ; unused
+        inventory_hostname == 'a' or filtered == 'x'      ; True
+        hostvars[inventory_hostname].ip                   ; 10.0.0.1
         hostvars[groups.first[0]].ip                      ; 10.0.0.1
-        groups.first.map(h, hostvars[h].ip).join(',')     ; 10.0.0.1
-        groups.all.map(h, h == 'a', hostvars[h].ip)[0]    ; 10.0.0.1
+        groups.first | map('extract', hostvars, 'ip') | join(',') ; 10.0.0.1
         """)
     void evaluatesExpressionThatUsesOnlyReadableValues(String expression, String expected) throws Exception {
-        apply("steps: [{hosts: a, debug: \"${{ " + expression + " }}\"}]");
+        apply("steps: [{hosts: a, debug: \"{{ " + expression + " }}\"}]");
 
         assertThat(messages).containsExactly("a: " + expected);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
-        vars.list                                         ; list[1] of host a
-        vars.list.join(',')                               ; list[1] of host a
-        'TWO' in vars.list                                ; list[1] of host a
-        vars.list.exists(each, each == 'TWO')             ; list[1] of host a
-        vars.map.map(key, vars.map[key]).join(',')        ; map.bad of host a
-        vars.map == {'good': 'one'}                       ; map.bad of host a
-        has(vars.map.bad) ? vars.map.bad : 'default'      ; map.bad of host a
-        has(vars.filtered) ? vars.filtered : 'default'    ; filtered of host a
-        has(vars.filtered.key)                            ; filtered of host a
-        'key' in vars.filtered                            ; filtered of host a
-        size(vars.filtered)                               ; filtered of host a
-        has(hostvars.b.ip) ? hostvars.b.ip : 'default'    ; ip of host b
-        groups.all.map(h, hostvars[h].ip).join(',')       ; ip of host b
-        has(vars.own) ? vars.own : 'default'              ; filtered of host a
-        vars.cycle                                        ; cycle[0] of host a
-        has(vars.ansible_become_password) ? vars.ansible_become_password : '' ; is a connection password
+        list                                              ; jinja-unsupported ; inventory.yml:22:
+        list | join(',')                                  ; jinja-unsupported ; inventory.yml:22:
+        'TWO' in list                                     ; jinja-unsupported ; inventory.yml:22:
+        map.values() | join(',')                          ; jinja-unsupported ; inventory.yml:23:
+        map == {'good': 'one', 'bad': 'x'}                ; jinja-unsupported ; inventory.yml:23:
+        map.bad | default('default')                      ; jinja-unsupported ; inventory.yml:23:
+        filtered | default('default')                     ; jinja-unsupported ; inventory.yml:21:
+        filtered.key is defined                           ; jinja-unsupported ; inventory.yml:21:
+        'key' in filtered                                 ; jinja-unsupported ; inventory.yml:21:
+        hostvars.b.ip | default('default')                ; jinja-unsupported ; inventory.yml:4:
+        groups.all | map('extract', hostvars, 'ip') | list ; jinja-unsupported ; inventory.yml:4:
+        own | default('default')                          ; jinja-unsupported ; inventory.yml:21:
+        cycle                                             ; expression-failed ; cycle[0] refers to itself
+        ansible_become_password | default('')             ; opaque-variable   ; is a connection password
         """)
-    void rejectsExpressionThatUsesUnreadableValue(String expression, String subject) throws Exception {
+    void rejectsExpressionThatUsesUnreadableValue(String expression, String code, String subject) throws Exception {
         assertRejected("""
-            vars: {own: "${{ vars.filtered }}"}
-            steps: [{hosts: a, debug: "${{ %s }}"}]
-            """.formatted(expression), subject);
+            vars: {own: "{{ filtered }}"}
+            steps: [{hosts: a, debug: "{{ %s }}"}]
+            """.formatted(expression), code, subject);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "{debug: '${{ item }}', loop: '${{ vars.list }}'}",
-                "{debug: x, when: 'size(vars.list[1]) > 0'}",
-                "{command: {argv: '${{ vars.list }}', read_only: true}}",
-                "{command: {argv: [pwd], read_only: true}, until: 'result.stdout in vars.list'}"
+                "{debug: '{{ item }}', loop: '{{ list }}'}",
+                "{debug: x, when: 'list[1] | length > 0'}",
+                "{command: {argv: '{{ list }}', read_only: true}}",
+                "{command: {argv: [pwd], read_only: true}, until: 'result.stdout in list'}"
             })
     void rejectsUnreadableValueInEveryPartOfStep(String step) throws Exception {
-        assertRejected("steps: [" + step + "]", "list[1] of host a");
+        assertRejected("steps: [" + step + "]", "jinja-unsupported", "inventory.yml:22:");
     }
 
     @Test
@@ -114,10 +110,10 @@ class InventoryValuesTest extends LocalShellsTestBase {
         apply("""
             steps:
               - {id: one, hosts: a, command: {argv: [echo, one], read_only: true}}
-              - {hosts: a, debug: "${{ steps.one.stdout == vars.map.good && has(vars.map.bad) && vars.gaps[1] == null }}"}
+              - {hosts: a, debug: "{{ steps.one.stdout == map.good and gaps[1] is none }}"}
             """);
 
-        assertThat(messages).containsExactly("a: true");
+        assertThat(messages).containsExactly("a: True");
     }
 
     @Test
@@ -126,10 +122,11 @@ class InventoryValuesTest extends LocalShellsTestBase {
                 Files.createDirectory(directory.resolve("group_vars")).resolve("all.yml"),
                 "$ANSIBLE_VAULT;1.1;AES256\n6162\n");
 
-        apply("steps: [{hosts: a, debug: '${{ vars.base + vars.map.good }}'}]");
+        apply("steps: [{hosts: a, debug: '{{ base + map.good }}'}]");
         assertThat(messages).containsExactly("a: twoone");
 
-        assertRejected("steps: [{hosts: a, debug: '${{ has(vars.port) ? vars.port : 1 }}'}]", "group_vars/all.yml");
+        assertRejected(
+                "steps: [{hosts: a, debug: '{{ port | default(1) }}'}]", "opaque-variable", "group_vars/all.yml");
     }
 
     @ParameterizedTest
@@ -140,14 +137,14 @@ class InventoryValuesTest extends LocalShellsTestBase {
     void rejectsUnreadableSettingThatAffectsHost(String groups, String variable) throws Exception {
         Files.writeString(directory.resolve("inventory.yml"), "all: {children: " + groups + "}");
 
-        assertRejected("steps: [{hosts: a, debug: x}]", variable);
+        assertRejected("steps: [{hosts: a, debug: x}]", "opaque-variable", variable);
     }
 
-    private void assertRejected(String sections, String subject) throws Exception {
+    private void assertRejected(String sections, String code, String subject) throws Exception {
         assertThat(plan(sections)).isNotInstanceOf(PlanResult.PreparedPlan.class);
         assertThat(problems).filteredOn(Problem::isError).first().satisfies(problem -> {
-            assertThat(problem.code()).isEqualTo("opaque-variable");
-            assertThat(problem.summary()).contains(subject);
+            assertThat(problem.code()).isEqualTo(code);
+            assertThat(problem.where() + problem.summary()).contains(subject);
         });
         assertThat(problems.toString()).doesNotContain("hunter2");
     }

@@ -27,7 +27,7 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
                 ansible_connection: local
                 ansible_become_password: s3cret-sudo
                 port: 80
-                mode: 0644
+                day: 2025-01-31
                 url: "{{ ip }}:{{ port }}"
                 systems: ["{{ ansible_facts.system }}"]
                 login: {user: me, word: "{{ sealed }}"}
@@ -54,8 +54,8 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
             inputs: {scheme: {type: string, default: https}}
             vars: {port: 443}
             steps:
-              - {hosts: a, loop: "${{ vars.systems }}", template: {src: "${{ vars.file }}", dest: DIR/out}}
-              - {hosts: a, debug: "${{ vars.link }} ${{ toJson({'b': [vars.url, null]}) }} ${{ toYaml({'a': 'no'}).trim() }}"}
+              - {hosts: a, loop: "{{ systems }}", template: {src: "{{ file }}", dest: DIR/out}}
+              - {hosts: a, debug: "{{ link }} {{ {'b': [url, none]} | to_json }} {{ {'a': 'no'} | to_nice_yaml | trim }}"}
             """);
 
         assertThat(directory.resolve("out"))
@@ -93,8 +93,8 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
         apply("""
             steps:
               - {hosts: a, template: {src: t.j2, dest: DIR/out, mode: "0600"}}
-              - {hosts: a, copy: {content: "${{ vars.sealed }} ${{ vars.login.word }}", dest: DIR/out2, mode: "0600"}}
-              - {hosts: a, debug: "${{ vars.login }}"}
+              - {hosts: a, copy: {content: "{{ sealed }} {{ login.word }}", dest: DIR/out2, mode: "0600"}}
+              - {hosts: a, debug: "{{ login }}"}
             """);
 
         assertThat(directory.resolve("out"))
@@ -122,7 +122,7 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
         {{ ansible_mounts | d([]) }}           ; jinja-unsupported ; t.j2:2:4
         {{ ansible_facts.mounts is defined }}  ; jinja-unsupported ; t.j2:2:18
         {{ hostvars.b }}                       ; jinja-unsupported ; t.j2:2:
-        {{ mode }}                             ; jinja-unsupported ; inventory.yml:7:11
+        {{ day }}                              ; jinja-unsupported ; inventory.yml:7:10
         {{ sealed | list }}                    ; secret-use        ; t.j2:2:13
         {{ sealed | from_json }}               ; template-failed   ; t.j2:2:13
         {{ ansible_become_password }}          ; opaque-variable   ; t.j2:2:4
@@ -137,9 +137,9 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "{command: {argv: [echo, '${{ vars.sealed }}'], read_only: true}}",
-                "{debug: '${{ toJson(vars.login) }}'}",
-                "{debug: '${{ size(vars.sealed) }}'}"
+                "{command: {argv: [echo, '{{ sealed }}'], read_only: true}}",
+                "{command: {argv: [echo, '{{ login | to_json }}'], read_only: true}}",
+                "{command: {argv: [pwd], read_only: true}, until: 'result.stdout == login.word'}"
             })
     void rejectsVaultValueWhereItWouldBeVisible(String step) throws Exception {
         assertRejected("steps: [" + step + "]", "secret-use");

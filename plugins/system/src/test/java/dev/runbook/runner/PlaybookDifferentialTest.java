@@ -12,11 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares handlers and host facts with ansible-core. The property {@code playbooks} sets the number of generated plays. */
+/** Compares handlers, host facts and the types of values with ansible-core. The property {@code playbooks} sets the number of generated plays. */
 @Tag("slow")
 class PlaybookDifferentialTest extends LocalShellsTestBase {
     private static final List<String> TOPICS = List.of("h0", "h1", "h2", "h3", "topic", "role");
@@ -28,9 +29,7 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
         }
 
         Task onlyOn(String host) {
-            return new Task(
-                    ansible + ", when: inventory_hostname == '" + host + "'",
-                    runbook + ", when: host.name == '" + host + "'");
+            return with("when: inventory_hostname == '" + host + "'");
         }
 
         static Task list(String key, List<Task> tasks) {
@@ -107,24 +106,59 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 "pkg_mgr",
                 "memtotal_mb",
                 "processor_vcpus");
-        var cel = new StringBuilder();
-        var jinja = new StringBuilder();
+        var text = new StringBuilder();
         for (var name : names) {
-            cel.append(name + "=${{ vars.ansible_" + name + " }} ");
-            jinja.append(name + "={{ ansible_facts." + name + " }} ");
+            text.append(name + "={{ ansible_facts." + name + " }} ");
         }
         for (var field : List.of("address", "interface", "gateway")) {
-            cel.append(
-                    "${{ has(vars.ansible_default_ipv4) && has(vars.ansible_default_ipv4.%s) ? vars.ansible_facts.default_ipv4.%s : 'none' }},"
-                            .formatted(field, field));
-            jinja.append("{{ ansible_facts.default_ipv4." + field + " | default('none') }},");
+            text.append("{{ ansible_facts.default_ipv4." + field + " | default('none') }},");
         }
 
-        apply("steps: [{hosts: a, debug: {msg: \"" + cel + "\"}}]");
+        apply("steps: [{hosts: a, debug: {msg: \"" + text.toString().replace("ansible_facts.", "ansible_") + "\"}}]");
 
         assertThat(messages)
                 .hasSize(1)
-                .isEqualTo(runAnsible("- {hosts: a, tasks: [debug: {msg: \"a: " + jinja + "\"}]}"));
+                .isEqualTo(runAnsible("- {hosts: a, tasks: [debug: {msg: \"a: " + text + "\"}]}"));
+    }
+
+    /** Both tools print generated scalars and computed variables as Python literals, which show their types. */
+    @Test
+    void givesScalarsAndExpressionsTheSameTypes() throws Exception {
+        var scalars = new ArrayList<>(List.of(
+                "no Yes OFF oN y n ~ Null 0644 0648 0o17 0x1F 0b101 -0_7 1_000 1:30 1:60 0:30 1:30.5 1.30 .5 -.5 1. 1e3 1.0e3 1.0e+3 1e+3 +1 -0 0.5"
+                        .split(" ", -1)));
+        var pieces = List.of("0", "0", "1", "7", "9", "30", ".", "_", ":1", "e+1", "e1", "x1", "b1");
+        while (scalars.size() < 200) {
+            scalars.add(List.of("", "", "-", "+").get(random.nextInt(4))
+                    + random.nextInt(3)
+                    + random.ints(random.nextInt(4), 0, pieces.size())
+                            .mapToObj(pieces::get)
+                            .collect(Collectors.joining()));
+        }
+        var variables =
+                """
+            vars:
+              early: "{{ late }}"
+              late: "{{ 0.5 * 4 }}"
+              text: "{{ '1' }}"
+              joined: "{{ 1 }}{{ 2 }}"
+              literal: !unsafe "{{ x }}"
+              native: {443: "{{ [early, text, joined, literal, none, not late] }}", yes: "{% if late %}{{ 3 }}{% endif %}"}
+              scalars:
+            """ + scalars.stream().map(scalar -> "    - " + scalar + "\n").collect(Collectors.joining());
+        var tasks = """
+              - debug: {msg: "a: {{ scalars }} {{ native }}"}
+              - debug: {msg: "a: {{ item }} ${{ text }}"}
+                loop: [no, 0644, 1.30, text, 0]
+                when: [item is not string, "item == 0 or 'a\\\\tb' | length == 3"]
+            """;
+
+        apply(variables + "steps:\n- hosts: a\n  block:\n" + tasks.replace("a: {{", "{{"));
+
+        assertThat(messages)
+                .hasSize(5)
+                .isEqualTo(runAnsible(
+                        "-\n" + ("hosts: a\ngather_facts: false\n" + variables + "tasks:\n" + tasks).indent(2)));
     }
 
     /** Handlers notify later handlers, or the first handler, which notifies none. */
@@ -173,14 +207,14 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
         }
         return new Task(
                 "debug: {msg: copy}, changed_when: inventory_hostname in '" + changed + "'",
-                "copy: {content: new, dest: '" + path + "${{ host.name }}'}");
+                "copy: {content: new, dest: '" + path + "{{ inventory_hostname }}'}");
     }
 
     private Task log(String text) {
         return new Task(
                 "debug: {msg: '{{ inventory_hostname }}: " + text + "'}, changed_when: true",
                 "command: {argv: [sh, -c, 'echo $0: " + text + " >>" + directory
-                        + "/$0.log', '${{ host.name }}'], undo: [echo]}");
+                        + "/$0.log', '{{ inventory_hostname }}'], undo: [echo]}");
     }
 
     /** Returns the messages that a playbook prints. */

@@ -44,7 +44,7 @@ class PortedRolesTest extends LocalShellsTestBase {
         Files.writeString(defaults.resolve("b/c.yaml"), "second: 2");
         Files.writeString(defaults.resolve("d.yml~"), "second: 3");
 
-        apply("defaults_from: main\nsteps: [{hosts: a, debug: '${{ vars.first }} ${{ vars.second }}'}]");
+        apply("defaults_from: main\nsteps: [{hosts: a, debug: '{{ first }} {{ second }}'}]");
 
         assertThat(messages).contains("a: 1 2");
     }
@@ -54,9 +54,9 @@ class PortedRolesTest extends LocalShellsTestBase {
     void concatenatesIndexedValues() throws Exception {
         apply("""
             steps:
-              - {hosts: a, debug: "${{ (groups['all'] + groups['all']).distinct().join('+') }}"}
+              - {hosts: a, debug: "{{ (groups['all'] + groups['all']) | unique | join('+') }}"}
               - {hosts: a, id: json, command: {argv: [echo, '{"a": "x"}'], read_only: true}}
-              - {hosts: a, debug: "${{ fromJson(steps.json.stdout)['a'] + fromJson(steps.json.stdout)['a'] }}"}
+              - {hosts: a, debug: "{{ (steps.json.stdout | from_json)['a'] + (steps.json.stdout | from_json)['a'] }}"}
             """);
 
         assertThat(messages).contains("a: a+b", "a: xx");

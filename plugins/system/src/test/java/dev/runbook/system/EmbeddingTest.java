@@ -60,11 +60,11 @@ class EmbeddingTest {
         steps:
           - name: Create the directory
             command:
-              argv: [mkdir, "${{ inputs.release }}"]
-              undo: [rmdir, "${{ inputs.release }}"]
+              argv: [mkdir, "{{ inputs.release }}"]
+              undo: [rmdir, "{{ inputs.release }}"]
           - name: Check the release
             command:
-              argv: ["${{ inputs.check }}"]
+              argv: ["{{ inputs.check }}"]
               undo: ["true"]
         """;
 
@@ -219,7 +219,7 @@ class EmbeddingTest {
         engine = new Engine(catalog, engine.store(), engine.connector(), engine.clock());
         Files.writeString(directory.resolve("release.yml"), RUNBOOK.replace("steps:\n", """
             steps:
-              - fifo: {path: "${{ inputs.release }}.fifo"}
+              - fifo: {path: "{{ inputs.release }}.fifo"}
             """));
 
         assertThat(apply(createRequest("false"), events::add).outcome())

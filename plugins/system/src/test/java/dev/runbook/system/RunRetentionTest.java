@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RunRetentionTest {
     private static final int LIMIT = 10;
-    private static final String WRITE = "copy: {dest: WORK/file, content: '${{ run.id }}'}";
+    private static final String WRITE = "copy: {dest: WORK/file, content: '{{ run.id }}'}";
 
     @TempDir
     private Path directory;

@@ -41,7 +41,7 @@ class SystemStepContractTest {
     void runsCommandWithSecret() throws Exception {
         createContract("""
             - command: {argv: [sh, -c, 'echo "$TOKEN" | tee $DIR/token'], undo: [rm, -f, $DIR/token]}
-              environment: {TOKEN: "${{ inputs.token }}"}
+              environment: {TOKEN: "{{ inputs.token }}"}
             """)
                 .withSecret("token", "tiger-lily")
                 .changing(Change.EVERY_RUN)
@@ -60,7 +60,7 @@ class SystemStepContractTest {
 
     @Test
     void writesSecretToFile() throws Exception {
-        createContract("- copy: {dest: $DIR/token, content: 'token ${{ inputs.token }}', mode: '0600'}")
+        createContract("- copy: {dest: $DIR/token, content: 'token {{ inputs.token }}', mode: '0600'}")
                 .withSecret("token", "tiger-lily")
                 .verify();
     }
@@ -69,7 +69,7 @@ class SystemStepContractTest {
     @ValueSource(
             strings = {
                 "- lineinfile: {path: $DIR/app.conf, regexp: ^o, line: new, validate: grep -q new %s, mode: g+w}",
-                "- blockinfile: {path: $DIR/new/file, block: 'a ${{ inputs.token }}', create: true, mode: '0600'}",
+                "- blockinfile: {path: $DIR/new/file, block: 'a {{ inputs.token }}', create: true, mode: '0600'}",
                 "- copy: {src: $DIR/app.conf, dest: $DIR/copy, remote_src: true, mode: preserve}"
             })
     void derivesFileFromFileOfHost(String steps) throws Exception {
@@ -84,7 +84,7 @@ class SystemStepContractTest {
 
     @Test
     void fetchesFile(@TempDir Path controller) throws Exception {
-        createContract("- fetch: {src: $DIR/app.conf, dest: '" + controller + "/${{ run.id }}'}")
+        createContract("- fetch: {src: $DIR/app.conf, dest: '" + controller + "/{{ run.id }}'}")
                 .changing(Change.NEVER)
                 .verify();
     }
@@ -107,6 +107,6 @@ class SystemStepContractTest {
     }
 
     private static StepContract createContract(String steps) {
-        return StepContract.forSteps(steps).withFile("app.conf", "old").withFile("app.tmpl", "${{ 1 + 1 }}\n");
+        return StepContract.forSteps(steps).withFile("app.conf", "old").withFile("app.tmpl", "{{ 1 + 1 }}\n");
     }
 }

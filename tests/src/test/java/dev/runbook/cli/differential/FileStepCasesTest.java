@@ -106,7 +106,7 @@ class FileStepCasesTest {
     /** See https://github.com/ansible/ansible-modules-core/issues/1480 and findings/ansible-template-line-endings.sh. */
     @Test
     void convertsLineEndingsOfTemplateWithExpression() throws Exception {
-        Files.writeString(host.site().directory().resolve("crlf"), "a\r\nb=${{ 1 }}\r\n");
+        Files.writeString(host.site().directory().resolve("crlf"), "a\r\nb={{ 1 }}\r\n");
 
         apply(Step.of("template", "src", "crlf").with("dest", DISK + "/f"));
 
@@ -137,7 +137,7 @@ class FileStepCasesTest {
     void refusesToRemovePathWhoseLastNameIsEmpty() throws Exception {
         shell(DISK, "mkdir apps");
 
-        assertRefused(file(DISK + "/apps/${{ '' }}", "absent"), "whether a variable at its end is empty");
+        assertRefused(file(DISK + "/apps/{{ '' }}", "absent"), "whether a variable at its end is empty");
     }
 
     @Test

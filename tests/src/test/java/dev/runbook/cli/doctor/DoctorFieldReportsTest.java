@@ -207,7 +207,7 @@ class DoctorFieldReportsTest {
             steps:
               - patch-manifest:
                   part: kube-apiserver
-                  flags: {audit-policy-file: "${{ inputs.policy }}"}
+                  flags: {audit-policy-file: "{{ inputs.policy }}"}
             """);
         cluster.changeWithoutRestart(
                 cp2,

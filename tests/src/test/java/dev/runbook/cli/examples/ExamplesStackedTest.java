@@ -67,7 +67,7 @@ class ExamplesStackedTest {
         var runbook = Files.writeString(directory.resolve("change-policy.yml"), """
             hosts: kube_control_plane
             steps:
-              - when: host.name == '%s'
+              - when: inventory_hostname == '%s'
                 block:
                   - copy: {dest: /etc/kubernetes/audit/policy.yaml, content: 'kind: Typo'}
                   - restart-apiserver:

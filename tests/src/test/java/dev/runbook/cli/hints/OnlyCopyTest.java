@@ -42,7 +42,7 @@ class OnlyCopyTest extends ClusterHintsTestBase {
     void rejectsMistypedInputAndChangedRunbookBeforeCopyingData() throws IOException {
         startCluster(DebianSuite.TRIXIE, 1);
         shell.run(BACKUP + "; etcdctl put later yes");
-        writeRunbook("{include: restore, with: {snapshot: '${{ inputs.snapshot }}'}}");
+        writeRunbook("{include: restore, with: {snapshot: '{{ inputs.snapshot }}'}}");
         shell.run("echo 'inputs: {snapshot: path, fast: {type: bool, default: false}}' >>test.yml");
         var run = shell.run("runbook apply test.yml -i INVENTORY -e snapshot=backup.db")
                 .runId();

@@ -148,7 +148,7 @@ class RestoreHintsTest extends ClusterHintsTestBase {
         shell.run(CREATE_BACKUP.replace("--allow-unencrypted", "--encrypt-to " + store.recipient())
                 + "STORE; etcdctl put later yes");
         writeRunbook(
-                "wait-for: {path: /root/proceed}", "{include: restore, with: {snapshot: '${{ inputs.snapshot }}'}}");
+                "wait-for: {path: /root/proceed}", "{include: restore, with: {snapshot: '{{ inputs.snapshot }}'}}");
         shell.run("echo 'inputs: {snapshot: path}' >>test.yml");
         shell.start(APPLY_TEST + " --json -e snapshot=STORE/latest")
                 .awaitStep("wait-for")

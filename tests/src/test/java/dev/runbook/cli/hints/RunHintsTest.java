@@ -148,7 +148,7 @@ class RunHintsTest {
         shell.run("echo planted >disk/removed; echo 'token: planted' >secret.yml");
         writeRunbook(
                 "file: {path: /var/lib/removed, state: absent}",
-                "copy: {dest: /var/lib/token, content: '${{ inputs.token }}', mode: '0600'}",
+                "copy: {dest: /var/lib/token, content: '{{ inputs.token }}', mode: '0600'}",
                 "copy: {dest: /var/lib/token, content: replaced, mode: '0600'}",
                 // A file cannot be deleted while it is a mount point.
                 "command: {argv: [sh, -c, 'for f in $(grep -rlx plante. /var/lib); do mount --bind $f $f; done'],"

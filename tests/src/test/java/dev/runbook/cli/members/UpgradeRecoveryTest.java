@@ -86,7 +86,7 @@ class UpgradeRecoveryTest {
               binaries: {type: path, required: true}
             steps:
               - preflight:
-              - stage-etcd: {version: 3.6.14, binaries: "${{ inputs.binaries }}"}
+              - stage-etcd: {version: 3.6.14, binaries: "{{ inputs.binaries }}"}
             """);
         var members = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.FORKY, 1));
         try (var fleet = members.fleet()) {

@@ -272,7 +272,7 @@ class SystemStepsTest {
                 "- package: {name: demo}",
                 "- package: {name: demo-lib, use: dnf}",
                 "- sysctl: {name: net.ipv4.ip_forward, value: 1}",
-                "- user: {name: app, password: '${{ inputs.hash }}'}",
+                "- user: {name: app, password: '{{ inputs.hash }}'}",
                 "- group: {name: app}"
             })
     void passesTheStepContract(String step) throws Exception {

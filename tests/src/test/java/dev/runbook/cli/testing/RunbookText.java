@@ -29,7 +29,7 @@ public record RunbookText(String text) {
             Pattern.compile("(?m)^  - include: (.+)\n(?:    with:\n((?:      .+\n)+))?((?:    .+\n)*)");
 
     /** Matches a step parameter whose value is an input. */
-    private static final Pattern INPUT_PARAMETER = Pattern.compile("(?m)^(.*)\\$\\{\\{ inputs\\.(\\w+) }}\n");
+    private static final Pattern INPUT_PARAMETER = Pattern.compile("(?m)^(.*)'\\{\\{ inputs\\.(\\w+) }}'\n");
 
     public static RunbookText shipped(String name) {
         var file = CliRunner.shippedRunbook(name);
@@ -37,7 +37,7 @@ public record RunbookText(String text) {
         var inputs = new RunbookLoader(Catalog.installed())
                 .validateRunbook(request).loaded().orElseThrow().runbook().inputs().stream()
                         .collect(Collectors.toMap(
-                                InputDeclaration::name, input -> "${{ inputs." + input.name() + " }}"));
+                                InputDeclaration::name, input -> "'{{ inputs." + input.name() + " }}'"));
         return new RunbookText(inlineIncludes(read(file), file, inputs)
                 .replace("inputs_from: ", "inputs_from: " + file.getParent() + "/"));
     }

@@ -16,7 +16,7 @@ public record CommandResult(int code, String stdout, String stderr, boolean trun
     public static final int MAX_STDOUT_BYTES = 32 * 1024;
 
     /**
-     * Returns a field of the command result as a value for CEL expressions: a Long, a String or a list of strings.
+     * Returns a field of the command result as a value for expressions: a Long, a String or a list of strings.
      *
      * @throws IllegalArgumentException if the field is based on truncated output, which could give a wrong answer
      */

@@ -89,13 +89,6 @@ public final class EvaluationGuard {
         }
     }
 
-    /** Runs many independent evaluations, each with its own limit on the CPU time, also inside another evaluation. */
-    public static <T> T runSeparately(Supplier<T> evaluations) {
-        return CompletableFuture.supplyAsync(
-                        evaluations, work -> Thread.ofPlatform().daemon().start(work))
-                .join();
-    }
-
     private LimitExceededException fail(String reason) {
         exceeded = Optional.of(reason);
         return new LimitExceededException(reason);

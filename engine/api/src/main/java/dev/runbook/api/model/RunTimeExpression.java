@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A CEL expression that is evaluated during the run, because it may use the results of commands.
+ * A Jinja condition or template that is evaluated during the run, because it may use the results of commands.
  *
  * @param source the expression as written in the runbook
- * @param constants a JSON object with the variables whose values were known at planning time
+ * @param constants a Jinja mapping with the variables whose values were known at planning time
  * @param results maps each remaining variable to the command result that supplies its value. List items have the suffix
  *     {@code [INDEX]}.
  * @param plannedValue the value computed at planning time, if the expression is a condition that uses no command

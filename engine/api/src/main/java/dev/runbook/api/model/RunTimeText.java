@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 
 /** Text with embedded expressions that are evaluated during the run. */
 public record RunTimeText(List<RunTimeTextPart> parts) {
-    /** Literal text, optionally followed by an expression. */
+    /** Literal text, optionally followed by a Jinja template. */
     public record RunTimeTextPart(String literal, Optional<RunTimeExpression> expression) {}
 
     public RunTimeText {
@@ -29,6 +29,6 @@ public record RunTimeText(List<RunTimeTextPart> parts) {
     /** Returns the text template with its expressions unevaluated, as written in the runbook. */
     @Override
     public String toString() {
-        return renderTemplate(expression -> "${{ " + expression.source() + " }}");
+        return renderTemplate(RunTimeExpression::source);
     }
 }

@@ -5,6 +5,7 @@ import static dev.runbook.formats.jinja.Values.requireDefined;
 
 import dev.runbook.formats.jinja.JinjaValue.Secret;
 import dev.runbook.formats.jinja.JinjaValue.Undefined;
+import java.util.Optional;
 import java.util.Set;
 
 /** Dispatches filters and tests, and applies the rules for undefined values and secrets that all of them share. */
@@ -15,7 +16,7 @@ final class Filters {
         Object apply(Object input, Arguments arguments);
     }
 
-    private static final Set<String> ACCEPTING_UNDEFINED =
+    static final Set<String> ACCEPTING_UNDEFINED =
             Set.of("default", "d", "mandatory", "ternary", "defined", "undefined");
 
     private Filters() {}
@@ -24,13 +25,16 @@ final class Filters {
         return name.startsWith("ansible.builtin.") ? name.substring("ansible.builtin.".length()) : name;
     }
 
-    static Object applyFilter(String qualifiedName, Object input, Arguments arguments) {
-        var name = removeBuiltinPrefix(qualifiedName);
-        var filter = ScalarFilters.find(name)
+    static Optional<Operation> find(String name) {
+        return ScalarFilters.find(name)
                 .or(() -> TextFilters.find(name))
                 .or(() -> CollectionFilters.find(name))
-                .or(() -> AddressFilters.find(name))
-                .orElseThrow(() -> unsupported("the filter \"" + name + "\""));
+                .or(() -> AddressFilters.find(name));
+    }
+
+    static Object applyFilter(String qualifiedName, Object input, Arguments arguments) {
+        var name = removeBuiltinPrefix(qualifiedName);
+        var filter = find(name).orElseThrow(() -> unsupported("the filter \"" + name + "\""));
         try {
             return apply(name, filter, input, arguments);
         } catch (JinjaException e) {
@@ -44,7 +48,7 @@ final class Filters {
 
     static Object applyTest(String qualifiedName, Object input, Arguments arguments) {
         var name = removeBuiltinPrefix(qualifiedName);
-        var test = Predicates.get(name);
+        var test = Predicates.find(name).orElseThrow(() -> unsupported("the test \"" + name + "\""));
         return input instanceof Secret && !ACCEPTING_UNDEFINED.contains(name)
                 ? SecretValues.hideFailure(
                         "the test \"" + name + "\"", () -> apply(name, test, SecretValues.reveal(input), arguments))

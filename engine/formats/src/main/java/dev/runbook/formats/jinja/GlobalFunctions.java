@@ -16,10 +16,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** The functions that every template can call. */
 final class GlobalFunctions {
+    static final Set<String> NAMES = Set.of("range", "dict", "namespace", "undef", "lookup");
+
     /** The limit of Jinja's sandbox. */
     private static final int MAX_RANGE = 100_000;
 

@@ -281,7 +281,7 @@ final class Interpreter {
         var left = evaluate(comparison.first(), frame);
         for (var link : comparison.rest()) {
             var right = evaluate(link.getValue(), frame);
-            if (!Operators.holds(link.getKey(), left, right)) {
+            if (!Operators.holds(link.getKey().text(), left, right)) {
                 return false;
             }
             left = right;

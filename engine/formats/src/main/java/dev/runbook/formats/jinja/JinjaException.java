@@ -1,6 +1,7 @@
 package dev.runbook.formats.jinja;
 
 import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import java.util.Optional;
 
@@ -27,15 +28,23 @@ public final class JinjaException extends RuntimeException {
     private final Kind kind;
     private final transient Optional<SourcePosition> position;
 
+    private final transient Optional<Problem> problem;
+
     public JinjaException(Kind kind, String message) {
-        this(kind, message, Optional.empty());
+        this(kind, message, Optional.empty(), Optional.empty());
     }
 
-    private JinjaException(Kind kind, String message, Optional<SourcePosition> position) {
+    private JinjaException(Kind kind, String message, Optional<SourcePosition> position, Optional<Problem> problem) {
         // Every test for an undefined variable creates an instance, so stack traces would be expensive.
         super(message, null, false, false);
         this.kind = kind;
         this.position = position;
+        this.problem = problem;
+    }
+
+    /** Creates a failure that carries the problem of a variable through the template that uses the variable. */
+    public static JinjaException of(Kind kind, Problem problem) {
+        return new JinjaException(kind, problem.summary(), Optional.empty(), Optional.of(problem));
     }
 
     public static JinjaException unsupported(String construct) {
@@ -49,6 +58,11 @@ public final class JinjaException extends RuntimeException {
     /** Creates a failure whose reason continues a sentence about the template. */
     static JinjaException limitExceeded(LimitExceededException cause) {
         return new JinjaException(Kind.LIMIT, "the template " + cause.getMessage());
+    }
+
+    /** Returns the problem that was passed to {@link #of}. */
+    public Optional<Problem> problem() {
+        return problem;
     }
 
     public Kind kind() {
@@ -66,6 +80,6 @@ public final class JinjaException extends RuntimeException {
 
     /** Returns this failure with the given position, unless it already has a position. */
     public JinjaException at(SourcePosition where) {
-        return position.isPresent() ? this : new JinjaException(kind, reason(), Optional.of(where));
+        return position.isPresent() ? this : new JinjaException(kind, reason(), Optional.of(where), problem);
     }
 }

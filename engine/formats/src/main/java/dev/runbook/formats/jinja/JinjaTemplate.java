@@ -3,18 +3,23 @@ package dev.runbook.formats.jinja;
 import static dev.runbook.formats.jinja.Values.NONE;
 import static dev.runbook.formats.jinja.Values.toText;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.formats.jinja.JinjaValue.Secret;
 import dev.runbook.formats.jinja.JinjaValue.Undefined;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** A parsed template. Its methods throw {@link JinjaException} where the result could differ from Ansible's. */
 public final class JinjaTemplate {
+    public static final String SYNTAX_HINT = "use Jinja syntax, such as `a == b and not c` or `a | default(b)`";
+
     private final Scalar source;
     private final boolean isVariable;
     private final List<Statement> body;
@@ -24,12 +29,12 @@ public final class JinjaTemplate {
     /** Keeps a plan for many hosts from reaching the same limit once for each host. */
     private volatile Optional<JinjaException> exceededLimit = Optional.empty();
 
-    private JinjaTemplate(Scalar written, boolean isVariable) {
+    private JinjaTemplate(Scalar written, boolean isVariable, boolean isExpression) {
         this.isVariable = isVariable;
         var text = written.text();
 
         // Ansible does not pass a text without tags to Jinja, so such a text keeps its line endings.
-        boolean hasTags = Lexer.OPENING.matcher(text).find() || text.startsWith(Lexer.HEADER);
+        boolean hasTags = isExpression || Lexer.OPENING.matcher(text).find() || text.startsWith(Lexer.HEADER);
         source = new Scalar(
                 written.position(),
                 hasTags ? text.replaceAll("\r\n?", "\n") : text,
@@ -37,19 +42,80 @@ public final class JinjaTemplate {
                 written.kind(),
                 written.tag(),
                 written.source());
-        tokens = new Lexer(source, isVariable).tokenize();
+        var lexer = new Lexer(source, isVariable);
+        tokens = isExpression ? lexer.tokenizeExpression() : lexer.tokenize();
         body = hasTags ? new Parser(source, tokens).parseBody() : List.of(new Statement.Output(new Term.Literal(text)));
-        trailingNewlines = countTrailingNewlines(text);
+        trailingNewlines = isExpression ? 0 : countTrailingNewlines(text);
     }
 
     /** Parses the content of a template file. */
     public static JinjaTemplate parseFile(Scalar content) {
-        return new JinjaTemplate(content, false);
+        return new JinjaTemplate(content, false, false);
     }
 
     /** Parses the value of a variable. */
     public static JinjaTemplate parseVariable(Scalar value) {
-        return new JinjaTemplate(value, true);
+        return new JinjaTemplate(value, true, false);
+    }
+
+    static JinjaTemplate parseExpression(Scalar expression) {
+        return new JinjaTemplate(expression, false, true);
+    }
+
+    /** Parses a condition, which is a YAML boolean or one expression with or without braces around all of it. */
+    public static JinjaTemplate parseCondition(Scalar condition) {
+        if (condition.toJavaValue() instanceof Boolean flag) {
+            return parseExpression(condition.withText(flag.toString()));
+        }
+        // Ansible also evaluates the braces inside a string literal of a condition, but has deprecated that.
+        if (!condition.text().contains("{{")) {
+            return parseExpression(condition);
+        }
+        var template = parseVariable(condition);
+        if (template.findSoleTerm().isEmpty()) {
+            throw JinjaException.invalid("a condition is a single expression, so it needs no braces")
+                    .at(condition.positionOf(condition.text().indexOf("{{"), 2));
+        }
+        return template;
+    }
+
+    private Optional<Term> findSoleTerm() {
+        return body.size() == 1 && body.getFirst() instanceof Statement.Located(var _, Statement.Output(var term))
+                ? Optional.of(term)
+                : Optional.empty();
+    }
+
+    /** Returns the name, such as {@code a.b}, if the template consists of nothing but that name. */
+    public Optional<String> findSoleName() {
+        return findSoleTerm().filter(_ -> trailingNewlines == 0).flatMap(JinjaTemplate::toDottedName);
+    }
+
+    private static Optional<String> toDottedName(Term term) {
+        var names = new ArrayDeque<String>();
+        var owner = term;
+        while (owner instanceof Term.Located(var _, Term.Attribute(var inner, var name))) {
+            names.addFirst(name);
+            owner = inner;
+        }
+        if (!(owner instanceof Term.Located(var _, Term.Name(var root)))) {
+            return Optional.empty();
+        }
+        names.addFirst(root);
+        return Optional.of(String.join(".", names));
+    }
+
+    /**
+     * Checks the template without evaluating it, and returns the type of its value.
+     *
+     * @param names resolves each use of a name that the template does not define
+     * @param problems receives unknown filters, tests and functions, and operations on values of the wrong type
+     * @param checksBranches whether to report problems also in the parts that an evaluation may skip
+     */
+    public JinjaType check(
+            Function<TemplateChecker.VariableUse, TemplateChecker.Binding> names,
+            Consumer<Problem> problems,
+            boolean checksBranches) {
+        return new TemplateChecker(source, names, problems, checksBranches).checkBody(body);
     }
 
     /** Returns the names and the strings in the template's tags, any of which may name a variable. */
@@ -90,7 +156,10 @@ public final class JinjaTemplate {
     /** Returns the content that Ansible's template module would write. */
     public SecretText render(Function<String, Object> variables) {
         var result = evaluate(variables);
-        return result instanceof Secret secret ? secret.text() : SecretText.of(result == NONE ? "" : toText(result));
+        var text = result instanceof Secret
+                ? result
+                : SecretValues.concatenate(result == NONE ? List.of() : List.of(result));
+        return text instanceof Secret secret ? secret.text() : SecretText.of(toText(text));
     }
 
     private static int countTrailingNewlines(String text) {

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The values of a template other than String, Long, Double, Boolean, List and Map. */
+/** The values of a template other than String, Long, Double, Boolean, List and Map. JSON can also contain a BigInteger. */
 public sealed interface JinjaValue {
     /** Python's {@code None}. */
     enum None implements JinjaValue {
@@ -46,5 +46,10 @@ public sealed interface JinjaValue {
     record Callable(Function<Arguments, Object> body) implements JinjaValue {}
 
     /** A namespace or the {@code loop} variable. */
-    record Attributes(Map<Object, Object> values) implements JinjaValue {}
+    record Attributes(Map<Object, Object> values) implements JinjaValue {
+        /** Creates a namespace whose attributes are computed. Unlike a mapping, it has no methods that hide a name. */
+        public static Attributes of(Function<Object, Object> attributes) {
+            return new Attributes(new LazyMap(List.of(), attributes, attributes.andThen(Values::copy)));
+        }
+    }
 }

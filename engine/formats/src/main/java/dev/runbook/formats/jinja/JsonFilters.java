@@ -8,7 +8,6 @@ import static dev.runbook.formats.jinja.Values.toList;
 import static dev.runbook.formats.jinja.Values.toText;
 
 import dev.runbook.formats.jinja.JinjaValue.Tuple;
-import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -97,7 +96,7 @@ record JsonFilters(Optional<String> indent, boolean sortsKeys, boolean isAscii) 
         return switch (value) {
             case null -> NONE;
             case Integer number -> number.longValue();
-            case BigInteger number -> number.longValueExact();
+
             case List<?> list -> Values.mapItems(list, JsonFilters::convert);
             case Map<?, ?> map -> {
                 var converted = new LinkedHashMap<Object, Object>();

@@ -52,7 +52,7 @@ public final class LazyMap extends AbstractMap<Object, Object> {
         return this;
     }
 
-    boolean hasIncompleteKeys() {
+    public boolean hasIncompleteKeys() {
         return incompleteSubject.isPresent();
     }
 

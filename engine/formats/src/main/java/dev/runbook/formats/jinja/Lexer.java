@@ -31,6 +31,7 @@ final class Lexer {
     private static final Pattern COMMENT_END = Pattern.compile("(?U)\\+#}|-#}\\s*|#}");
     private static final Pattern STATEMENT_END = Pattern.compile("(?U)\\+%}|-%}\\s*|%}");
     private static final Pattern OUTPUT_END = Pattern.compile("(?U)-}}\\s*|}}");
+    private static final Pattern TEXT_END = Pattern.compile("\\s*\\z");
     private static final Pattern TOKEN = Pattern.compile("(?s)\\s+|(?<NAME>[A-Za-z_]\\w*)"
             + "|(?<NUMBER>0[xob][\\da-fA-F]+|(?<!\\.)\\d[\\d_]*(?:\\.\\d+)?(?:[eE][-+]?\\d+)?|\\d+)"
             + "|(?<STRING>'(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\")"
@@ -72,13 +73,26 @@ final class Lexer {
                     trimLineBreak();
                 } else {
                     tokens.add(new Token(Kind.SYMBOL, opening.group(1), opening.start()));
-                    readTag(opening.group(1).equals("{{"));
+                    boolean isOutput = opening.group(1).equals("{{");
+                    readTag(isOutput, isOutput ? OUTPUT_END : STATEMENT_END);
                 }
             }
         } catch (JinjaException e) {
             throw e.at(source.positionOf(opening.start(), 2));
         }
         addText(text.length(), "", false);
+        tokens.add(new Token(Kind.END, "end of template", text.length()));
+        return tokens;
+    }
+
+    /** Returns the tokens of an expression that has no braces, as if it had them. */
+    List<Token> tokenizeExpression() {
+        tokens.add(new Token(Kind.SYMBOL, "{{", 0));
+        try {
+            readTag(true, TEXT_END);
+        } catch (JinjaException e) {
+            throw e.at(source.position());
+        }
         tokens.add(new Token(Kind.END, "end of template", text.length()));
         return tokens;
     }
@@ -136,16 +150,15 @@ final class Lexer {
         return isFound;
     }
 
-    private void readTag(boolean isOutput) {
+    private void readTag(boolean isOutput, Pattern closing) {
         var token = TOKEN.matcher(text).useTransparentBounds(true);
         int openBraces = 0;
         int end = offset;
-        while (openBraces > 0 || !skip(isOutput ? OUTPUT_END : STATEMENT_END)) {
+        while (openBraces > 0 || !skip(closing)) {
             if (!token.region(offset, text.length()).lookingAt()) {
-                throw invalid(
-                        offset == text.length()
-                                ? "the tag is not closed"
-                                : "unexpected character " + text.charAt(offset) + " in the tag");
+                throw offset == text.length()
+                        ? invalid("the tag is not closed")
+                        : invalid("unexpected character " + text.charAt(offset)).at(source.positionOf(offset, 1));
             }
             var found = token.group();
             if (token.group("STRING") != null) {

@@ -33,12 +33,12 @@ final class Members {
     // These sets include Python's unsupported members, which must fail instead of counting as undefined.
     static final Set<String> OF_MAPPING =
             parseNames("clear copy fromkeys get items keys pop popitem setdefault update values");
-    private static final Set<String> OF_LIST =
+    static final Set<String> OF_LIST =
             parseNames("append clear copy count extend index insert pop remove reverse sort");
-    private static final Set<String> OF_NUMBER = parseNames(
+    static final Set<String> OF_NUMBER = parseNames(
             "as_integer_ratio bit_count bit_length conjugate denominator from_bytes fromhex hex imag is_integer"
                     + " numerator real to_bytes");
-    private static final Set<String> OF_STRING = parseNames("""
+    static final Set<String> OF_STRING = parseNames("""
         capitalize casefold center count encode endswith expandtabs find format format_map index isalnum isalpha isascii
         isdecimal isdigit isidentifier islower isnumeric isprintable isspace istitle isupper join ljust lower lstrip
         maketrans partition removeprefix removesuffix replace rfind rindex rjust rpartition rsplit rstrip split
@@ -47,7 +47,7 @@ final class Members {
 
     private Members() {}
 
-    private static Set<String> parseNames(String names) {
+    static Set<String> parseNames(String names) {
         return Set.of(names.split("\\s"));
     }
 

@@ -207,12 +207,12 @@ final class Parser {
             return new Term.Unary("not", descend(this::parseNot));
         }
         var first = parseArithmetic(0);
-        var rest = new ArrayList<Map.Entry<String, Term>>();
+        var rest = new ArrayList<Map.Entry<Token, Term>>();
         while (isAt("==", "!=", "<", "<=", ">", ">=", "in", "not")) {
-            var operator = next().text();
-            if (operator.equals("not")) {
+            var operator = next();
+            if (operator.text().equals("not")) {
                 expect("in");
-                operator = "not in";
+                operator = new Token(operator.kind(), "not in", operator.offset());
             }
             rest.add(Map.entry(operator, parseArithmetic(0)));
         }
@@ -416,7 +416,7 @@ final class Parser {
 
     private void expect(String text) {
         if (!accept(text)) {
-            throw createSyntaxError("\"" + text + "\"", peek());
+            throw createSyntaxError(text.equals("}}") ? "the end of the expression" : "\"" + text + "\"", peek());
         }
     }
 
@@ -428,10 +428,10 @@ final class Parser {
     }
 
     private JinjaException createSyntaxError(String expected, Token found) {
-        return locate(
-                invalid("expected " + expected + ", not "
-                        + (found.kind() == Kind.STRING ? "a string" : "\"" + found.text() + "\"")),
-                found);
+        var actual = found.kind() == Kind.STRING
+                ? "a string"
+                : found.text().equals("}}") ? "the end of the expression" : "\"" + found.text() + "\"";
+        return locate(invalid("expected " + expected + ", not " + actual), found);
     }
 
     private JinjaException locate(JinjaException failure, Token token) {

@@ -15,6 +15,7 @@ import dev.runbook.formats.jinja.JinjaValue.Undefined;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -24,8 +25,8 @@ final class Predicates {
 
     private Predicates() {}
 
-    static Filters.Operation get(String name) {
-        return switch (name) {
+    static Optional<Filters.Operation> find(String name) {
+        Filters.Operation test = switch (name) {
             case "defined" -> (value, _) -> !(value instanceof Undefined);
             case "undefined" -> (value, _) -> value instanceof Undefined;
             case "none" -> (value, _) -> value == NONE;
@@ -33,7 +34,7 @@ final class Predicates {
             case "truthy" -> (value, _) -> isTrue(value);
             case "falsy" -> (value, _) -> !isTrue(value);
             case "boolean" -> (value, _) -> value instanceof Boolean;
-            case "integer" -> (value, _) -> value instanceof Long;
+            case "integer" -> (value, _) -> JinjaType.of(value) == JinjaType.INTEGER;
             case "float" -> (value, _) -> value instanceof Double;
             case "number" -> (value, _) -> Values.isNumber(value);
             case "string" -> (value, _) -> value instanceof String;
@@ -76,8 +77,9 @@ final class Predicates {
                     return name.equals("match") ? matcher.lookingAt() : matcher.find();
                 };
             case "version", "version_compare" -> Predicates::compareVersions;
-            default -> throw unsupported("the test \"" + name + "\"");
+            default -> null;
         };
+        return Optional.ofNullable(test);
     }
 
     private static boolean isSame(Object value, Arguments arguments) {

@@ -11,6 +11,7 @@ import static dev.runbook.formats.jinja.Values.typeName;
 import dev.runbook.formats.jinja.JinjaValue.Secret;
 import dev.runbook.formats.jinja.JinjaValue.Tuple;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
@@ -45,7 +46,7 @@ public final class PythonFormat {
         Function<Object, String> format = item -> formatLiteral(item, secrets);
         return switch (requireDefined(value)) {
             case String text -> quote(text);
-            case Long number -> number.toString();
+            case Long _, BigInteger _ -> value.toString();
             case Double number -> formatDouble(number);
             case Boolean flag -> flag ? "True" : "False";
             case JinjaValue.None _ -> "None";

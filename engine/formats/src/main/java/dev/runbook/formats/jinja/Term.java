@@ -22,7 +22,7 @@ sealed interface Term {
     record Binary(String operator, Term left, Term right) implements Term {}
 
     /** A chain such as {@code a < b <= c}. */
-    record Comparison(Term first, List<Map.Entry<String, Term>> rest) implements Term {}
+    record Comparison(Term first, List<Map.Entry<Lexer.Token, Term>> rest) implements Term {}
 
     record Conditional(Term condition, Term then, Optional<Term> otherwise) implements Term {}
 

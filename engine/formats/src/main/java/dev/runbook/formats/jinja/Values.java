@@ -12,6 +12,8 @@ import dev.runbook.formats.jinja.JinjaValue.Secret;
 import dev.runbook.formats.jinja.JinjaValue.Tuple;
 import dev.runbook.formats.jinja.JinjaValue.Undefined;
 import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -73,17 +75,11 @@ public final class Values {
 
     static String typeName(Object value) {
         return switch (value) {
-            case String _ -> "a string";
-            case Long _ -> "an integer";
-            case Double _ -> "a decimal number";
-            case Boolean _ -> "a boolean";
-            case List<?> _ -> "a list";
-            case Map<?, ?> _ -> "a mapping";
             case Tuple _ -> "a tuple";
             case Range _ -> "a range";
             case Callable _ -> "a function";
             case JinjaValue.None _ -> "none";
-            default -> "an object";
+            default -> JinjaType.of(value).describe();
         };
     }
 
@@ -140,6 +136,7 @@ public final class Values {
         return switch (value) {
             case Long number -> number;
             case Boolean flag -> flag ? 1 : 0;
+            case BigInteger number -> number.longValueExact();
             default -> throw createTypeError("an integer", value);
         };
     }
@@ -152,7 +149,7 @@ public final class Values {
         if (!isNumber(value)) {
             throw createTypeError("a number", value);
         }
-        return value instanceof Double number ? number : (double) asLong(value);
+        return value instanceof Number number ? number.doubleValue() : (double) asLong(value);
     }
 
     @SuppressWarnings("unchecked") // The mappings of a template accept all values.
@@ -196,6 +193,11 @@ public final class Values {
         };
     }
 
+    /** Returns a value of a variable after checking that all its parts are defined and can be listed. */
+    public static Object requireComplete(Object value) {
+        return toOutput(value, false);
+    }
+
     static boolean areEqual(Object left, Object right) {
         requireDefined(left);
         requireDefined(right);
@@ -225,7 +227,13 @@ public final class Values {
 
     static int compare(Object left, Object right) {
         if (isNumber(left) && isNumber(right)) {
-            return toDecimal(left).compareTo(toDecimal(right));
+            double sum = asDouble(left) + asDouble(right);
+            return Double.isInfinite(sum)
+                    ? Double.compare(asDouble(left), asDouble(right))
+                    : toDecimal(left).compareTo(toDecimal(right));
+        }
+        if (left instanceof Duration first && right instanceof Duration second) {
+            return first.compareTo(second);
         }
         if (left instanceof String first && right instanceof String second) {
             return Arrays.compare(
@@ -247,6 +255,10 @@ public final class Values {
         if (!Double.isFinite(asDouble(number))) {
             throw unsupported("a number that is not finite");
         }
-        return number instanceof Double decimal ? new BigDecimal(decimal) : BigDecimal.valueOf(asLong(number));
+        return switch (number) {
+            case Double decimal -> new BigDecimal(decimal);
+            case BigInteger integer -> new BigDecimal(integer);
+            default -> BigDecimal.valueOf(asLong(number));
+        };
     }
 }

@@ -8,6 +8,7 @@ import static dev.runbook.formats.jinja.Values.toList;
 import static dev.runbook.formats.jinja.Values.toText;
 
 import dev.runbook.formats.jinja.JinjaValue.Tuple;
+import dev.runbook.formats.yaml.YamlScalarTypeResolver;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
@@ -159,7 +160,7 @@ final class YamlEmitter {
             writeFolded(ESCAPED.matcher(text).replaceAll(YamlEmitter::escape), "\"", indent, limit);
         } else if (NEEDS_QUOTES.matcher(text).find()
                 || (isInFlow && NEEDS_QUOTES_IN_FLOW.matcher(text).find())
-                || !YamlScalars.isStringWithoutQuotes(text)) {
+                || !YamlScalarTypeResolver.isStringWithoutQuotes(text)) {
             writeFolded(text.replace("'", "''"), "'", indent, limit);
         } else {
             writeFolded(text, "", indent, limit);

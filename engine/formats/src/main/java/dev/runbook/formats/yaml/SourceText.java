@@ -16,7 +16,7 @@ final class SourceText {
     private static final Pattern LINE_BREAK = Pattern.compile("\r\n|\n|\r");
 
     /** Matches an input type or an expression, which a runbook writes after names such as "password". */
-    private static final Pattern DECLARATION = Pattern.compile("secret|string|!vault.*|.*\\$\\{\\{.*");
+    private static final Pattern DECLARATION = Pattern.compile("secret|string|!vault.*|.*\\{\\{.*");
 
     private final String file;
     private final List<SourceLine> lines;

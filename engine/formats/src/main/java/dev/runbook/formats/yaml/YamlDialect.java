@@ -1,13 +1,11 @@
 package dev.runbook.formats.yaml;
 
-/** The YAML variant in which a text is written. */
+/** The kind of file that a YAML text is. In both kinds, scalars have Ansible's types and {@code <<} merges mappings. */
 public enum YamlDialect {
-    /** The YAML dialect of runbooks and their input values: the YAML 1.2 core schema, with only the core tags. */
+    /** A runbook or an input value, in which the only custom tag is {@code !unsafe}. */
     RUNBOOK,
-
     /**
-     * The dialect of inventories, as Ansible reads them. {@code yes} and {@code off} are booleans, {@code <<} merges
-     * mappings, and tagged ({@code !vault}) or templated ({@code {{ }}}) values are accepted as
+     * An inventory or a variables file. Tagged ({@code !vault}) and templated ({@code {{ }}}) values are accepted as
      * {@link YamlValue.ScalarKind#OPAQUE}.
      */
     INVENTORY

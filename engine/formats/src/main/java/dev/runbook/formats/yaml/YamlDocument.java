@@ -72,8 +72,8 @@ public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
     }
 
     /** Creates a YAML scalar for text that does not come from a file, and infers its type as if it were unquoted. */
-    public static Scalar createPlainScalar(String origin, String text, YamlDialect dialect) {
-        return createScalar(origin, text, YamlScalarTypeResolver.resolvePlainScalarType(text, dialect));
+    public static Scalar createPlainScalar(String origin, String text) {
+        return createScalar(origin, text, YamlScalarTypeResolver.resolvePlainScalarType(text));
     }
 
     private static Scalar createScalar(String origin, String text, ScalarKind kind) {

@@ -27,6 +27,9 @@ import org.snakeyaml.engine.v2.exceptions.Mark;
 
 /** Builds a tree of YAML values from parser events. Continues after any error other than a syntax error. */
 final class YamlTreeBuilder {
+    /** Ansible's tag for a value whose braces are text. */
+    static final String UNSAFE_TAG = "!unsafe";
+
     private static final String CORE_TAG_PREFIX = "tag:yaml.org,2002:";
 
     /** The tags of the YAML core schema, which cannot execute code. */
@@ -133,7 +136,7 @@ final class YamlTreeBuilder {
         var text = event.getValue();
         if (event.getTag().isPresent()) {
             var tag = event.getTag().get();
-            if (!isCoreTag(tag)) {
+            if (!isCoreTag(tag) && !tag.equals(UNSAFE_TAG)) {
                 rejectTag(tag, getPosition(event));
                 return ScalarKind.OPAQUE;
             }
@@ -146,17 +149,49 @@ final class YamlTreeBuilder {
                 return ScalarKind.STRING;
             });
         }
-        if (dialect == YamlDialect.INVENTORY
-                && (text.contains("{{") || text.contains("{%") || text.matches("(?s).*\\{#.*#}.*"))) {
+        if (dialect == YamlDialect.INVENTORY && hasJinja(text)) {
             return ScalarKind.OPAQUE;
         }
-        return event.isPlain() ? YamlScalarTypeResolver.resolvePlainScalarType(text, dialect) : ScalarKind.STRING;
+        return event.isPlain() ? YamlScalarTypeResolver.resolvePlainScalarType(text) : ScalarKind.STRING;
+    }
+
+    static boolean hasJinja(String text) {
+        int comment = text.indexOf("{#");
+        return text.contains("{{") || text.contains("{%") || (comment >= 0 && text.indexOf("#}", comment + 2) >= 0);
+    }
+
+    private static YamlValue markAsUnsafe(YamlValue value) {
+        return switch (value) {
+            case Scalar scalar
+            when scalar.isTemplate() ->
+                new Scalar(
+                        scalar.position(),
+                        scalar.text(),
+                        scalar.style(),
+                        ScalarKind.STRING,
+                        Optional.of(UNSAFE_TAG),
+                        scalar.source());
+            case Scalar scalar -> scalar;
+            case Sequence(var position, var items) ->
+                new Sequence(
+                        position,
+                        items.stream().map(YamlTreeBuilder::markAsUnsafe).toList());
+            case Mapping(var position, var entries) ->
+                new Mapping(
+                        position,
+                        entries.stream()
+                                .map(entry -> new MappingEntry(entry.key(), markAsUnsafe(entry.value())))
+                                .toList());
+        };
     }
 
     /** Replaces a YAML list or mapping that has a custom tag, such as {@code !vault}, with an opaque value. */
     private YamlValue applyTag(YamlValue value, Optional<String> tag) {
         if (tag.isEmpty() || isCoreTag(tag.get())) {
             return value;
+        }
+        if (tag.get().equals(UNSAFE_TAG)) {
+            return markAsUnsafe(value);
         }
         rejectTag(tag.get(), value.position());
         return new Scalar(
@@ -204,7 +239,7 @@ final class YamlTreeBuilder {
 
     /** Returns the type of a scalar with a YAML core tag such as {@code !!int}, or empty if the text is invalid. */
     private static Optional<ScalarKind> resolveTaggedKind(String tag, String text) {
-        var plain = YamlScalarTypeResolver.resolvePlainScalarType(text, YamlDialect.RUNBOOK);
+        var plain = YamlScalarTypeResolver.resolvePlainScalarType(text);
         return switch (formatTag(tag)) {
             case "!!int" -> Optional.of(ScalarKind.INT).filter(plain::equals);
             case "!!bool" -> Optional.of(ScalarKind.BOOL).filter(plain::equals);
@@ -217,25 +252,21 @@ final class YamlTreeBuilder {
     private record KeyValuePair(YamlValue key, YamlValue value) {}
 
     /**
-     * Builds the entries of a YAML mapping, whose keys must be unique scalars. In inventories, {@code <<} merges
-     * mappings as in Ansible.
+     * Builds the entries of a YAML mapping, whose keys must be unique scalars. As in Ansible, {@code <<} merges mappings.
      */
     private List<MappingEntry> buildEntries(List<KeyValuePair> pairs) {
         Map<String, MappingEntry> entries = new LinkedHashMap<>();
         List<Mapping> merged = new ArrayList<>();
         for (var pair : pairs) {
             switch (pair.key()) {
-                case Scalar key
-                when dialect == YamlDialect.INVENTORY && key.text().equals("<<") -> collectMergedMappings(pair, merged);
+                case Scalar key when key.text().equals("<<") -> collectMergedMappings(pair, merged);
                 case Scalar key -> addMappingEntry(new MappingEntry(key, pair.value()), entries);
                 case Mapping key ->
                     problems.accept(Problem.at(
                             key.position(),
                             "yaml-key",
                             "a mapping cannot be used as a key",
-                            dialect == YamlDialect.RUNBOOK
-                                    ? "write an expression as \"${{ inputs.name }}\""
-                                    : "quote the value if it begins with {{, as in \"{{ name }}\""));
+                            "quote the value if it begins with {{, as in \"{{ name }}\""));
                 case Sequence key ->
                     problems.accept(
                             Problem.at(key.position(), "yaml-key", "a list cannot be used as a key", "quote the key"));

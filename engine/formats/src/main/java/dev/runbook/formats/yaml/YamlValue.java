@@ -103,6 +103,11 @@ public sealed interface YamlValue {
             return style == ScalarStyle.PLAIN && tag.isEmpty() && !source.isReplaced();
         }
 
+        /** Returns whether the text contains Jinja, and is not marked as {@code !unsafe}. */
+        public boolean isTemplate() {
+            return !tag.equals(Optional.of(YamlTreeBuilder.UNSAFE_TAG)) && YamlTreeBuilder.hasJinja(text);
+        }
+
         public boolean isEncryptedOrTemplated() {
             return kind == ScalarKind.OPAQUE;
         }

@@ -93,11 +93,11 @@ class YamlDocumentTest {
     }
 
     @Test
-    void parsesScalarsAccordingToYamlCoreSchema() {
+    void typesScalarsOfRunbooksLikeAnsible() {
         assertThat(parseToString(
                         "{a: 1, b: 0x1f, c: 1.5, d: true, e: yes, f: ~, g: '1', h: 99999999999999999999}",
                         YamlDialect.RUNBOOK))
-                .isEqualTo("{a=1, b=31, c=1.5, d=true, e=yes, f=null, g=1, h=99999999999999999999}");
+                .isEqualTo("{a=1, b=31, c=1.5, d=true, e=true, f=null, g=1, h=99999999999999999999}");
     }
 
     @Test

@@ -199,14 +199,16 @@ record SopsFile(Mapping content, SourcePosition metadataPosition, Mapping metada
 
     /** Formats an unencrypted value as SOPS does when it computes the MAC, including numbers and booleans. */
     private static String toMacInput(Scalar scalar) {
-        return switch (scalar.kind()) {
-            case BOOL -> Boolean.TRUE.equals(scalar.toJavaValue()) ? "True" : "False";
-            case FLOAT ->
-                scalar.toJavaValue() instanceof Double number && Double.isFinite(number)
-                        ? new BigDecimal(number.toString()).stripTrailingZeros().toPlainString()
-                        : scalar.text();
-            case NULL, INT, STRING, OPAQUE -> scalar.text();
-        };
+        if (scalar.kind() == ScalarKind.BOOL) {
+            return Boolean.TRUE.equals(scalar.toJavaValue()) ? "True" : "False";
+        }
+        // Unlike Ansible, SOPS reads 1e3 as a number.
+        return scalar.isUnquotedYaml()
+                        && scalar.text().matches("(?=.*[.eE])[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d{1,2})?")
+                ? BigDecimal.valueOf(Double.parseDouble(scalar.text()))
+                        .stripTrailingZeros()
+                        .toPlainString()
+                : scalar.text();
     }
 
     private static String readString(YamlValue value, String name) {

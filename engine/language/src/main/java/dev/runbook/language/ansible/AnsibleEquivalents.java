@@ -23,7 +23,7 @@ public final class AnsibleEquivalents {
         PARAMETER,
         /** A variable that Ansible defines, such as a fact. */
         VARIABLE,
-        /** A filter, test or function of Jinja, used outside a template file. */
+        /** A filter, test or function that only Ansible has. */
         FILTER
     }
 
@@ -76,10 +76,8 @@ public final class AnsibleEquivalents {
     }
 
     /** Returns the hint for a filter, a function, or a test in the form {@code is NAME}. */
-    public static String getFilterHint(String name) {
-        return findHint(Section.FILTER, name)
-                .or(() -> findHint(Section.FILTER, "any other filter"))
-                .orElseThrow();
+    public static Optional<String> findFilterHint(String name) {
+        return findHint(Section.FILTER, name);
     }
 
     private static Optional<String> findHint(Section section, String name) {

@@ -4,13 +4,10 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RenderedTemplate;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SourcePosition;
-import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.expression.EvaluationResult;
 import dev.runbook.language.expression.ExpressionScope;
-import dev.runbook.language.expression.JinjaContext;
 import dev.runbook.language.expression.RunTimeBinder;
-import dev.runbook.language.expression.Template;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,16 +23,13 @@ record ParameterEvaluator(ExpressionScope scope, InvocationEnvironment environme
     Optional<Object> bind(ParameterValue slot) {
         return switch (slot) {
             case ParameterValue.ConstantParameter(var value) -> Optional.of(value);
-            case ParameterValue.ExpressionParameter(
-                    Template.SingleExpression condition,
-                    ParameterSchema.ConditionSchema _) ->
-                getValueOrReportError(new RunTimeBinder(scope).bindCondition(condition));
+            case ParameterValue.ExpressionParameter(var condition, ParameterSchema.ConditionSchema _) ->
+                getValueOrReportError(new RunTimeBinder(condition, scope).bindCondition());
             case ParameterValue.ExpressionParameter(var template, ParameterSchema.RunTimeTemplateSchema _) ->
-                getValueOrReportError(new RunTimeBinder(scope).partiallyEvaluateTemplate(template));
+                getValueOrReportError(new RunTimeBinder(template, scope).bindText());
             case ParameterValue.ExpressionParameter computed -> evaluateExpression(computed);
-            case ParameterValue.TemplateFileParameter(var fileName, var text) ->
-                bind(text).map(value -> new RenderedTemplate(fileName, (SecretText) value));
-            case ParameterValue.JinjaFileParameter file -> bind(file.path()).flatMap(path -> render(file, (Path) path));
+            case ParameterValue.TemplateFileParameter file ->
+                bind(file.path()).flatMap(path -> render(file, (Path) path));
             case ParameterValue.OptionalParameter(var inner) -> bind(inner).map(Optional::of);
             case ParameterValue.ListParameter(var items) ->
                 evaluateAllParameters(items).map(List::copyOf);
@@ -57,19 +51,11 @@ record ParameterEvaluator(ExpressionScope scope, InvocationEnvironment environme
         };
     }
 
-    private Optional<Object> render(ParameterValue.JinjaFileParameter file, Path path) {
-        try {
-            return file.template()
-                    .or(() -> new TemplateFiles(file.position(), problems).parseJinja(path))
-                    .map(template -> new RenderedTemplate(
-                            String.valueOf(path.getFileName()),
-                            file.context().render(template, scope, file.position())));
-        } catch (JinjaException e) {
-            var prefix = e.kind() == JinjaException.Kind.UNDEFINED || e.kind() == JinjaException.Kind.INVALID
-                    ? "on host " + scope.host().name() + ": "
-                    : "";
-            return reportProblem(JinjaContext.toProblem(e, prefix, file.position()));
-        }
+    private Optional<Object> render(ParameterValue.TemplateFileParameter file, Path path) {
+        return file.template()
+                .or(() -> file.files().parse(path, problems))
+                .flatMap(template -> getValueOrReportError(template.render(scope)))
+                .map(text -> new RenderedTemplate(String.valueOf(path.getFileName()), (SecretText) text));
     }
 
     private Optional<List<Object>> evaluateAllParameters(List<ParameterValue> slots) {

@@ -3,21 +3,18 @@ package dev.runbook.language.bind;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.ValueType;
-import dev.runbook.formats.jinja.JinjaTemplate;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.formats.yaml.YamlDialect;
 import dev.runbook.formats.yaml.YamlDocument;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
-import dev.runbook.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.formats.yaml.YamlValue.Sequence;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.ansible.AnsibleEquivalents;
-import dev.runbook.language.expression.ExpressionCompiler;
+import dev.runbook.language.expression.ExpressionErrors;
 import dev.runbook.language.expression.ExpressionTemplateParser;
 import dev.runbook.language.expression.ExpressionType;
-import dev.runbook.language.expression.JinjaSyntaxDetector;
 import dev.runbook.language.expression.Template;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +26,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Validates YAML values against parameter types. Values without expressions are converted immediately.
@@ -64,13 +60,11 @@ record ParameterReader(
 
     /** Parses a YAML value as a step parameter. Returns empty after reporting an error. */
     Optional<ParameterValue> read(YamlValue value, ParameterSchema shape) {
-        if (templates.isPresent() && JinjaSyntaxDetector.hasJinjaSyntax(value)) {
-            return Optional.empty();
-        }
+
         if (value instanceof Scalar scalar && !scalar.isNull() && isEvaluatedAtRunTime(shape)) {
             return readRunTimeValue(scalar, shape);
         }
-        if (value instanceof Scalar scalar && ExpressionTemplateParser.hasExpression(scalar) && templates.isPresent()) {
+        if (value instanceof Scalar scalar && scalar.isTemplate() && templates.isPresent()) {
             return templates
                     .get()
                     .parseTemplate(scalar, step)
@@ -96,36 +90,19 @@ record ParameterReader(
     }
 
     private Optional<ParameterValue> readField(YamlValue value, ParameterSchema.ParameterField field) {
-        return field.isTemplateFile() && !JinjaSyntaxDetector.hasJinjaSyntax(value)
-                ? readTemplateFile(value, field.shape())
-                : read(value, field.shape());
-    }
-
-    /** Converts line endings as the template module of ansible-core 2.19 does, which leaves plain text as it is. */
-    private static String toUnixLineEndings(String text) {
-        return text.contains("${{") ? text.replace("\r\n", "\n").replace('\r', '\n') : text;
+        return field.isTemplateFile() ? readTemplateFile(value) : read(value, field.shape());
     }
 
     /** Reads the template file that a parameter refers to. Errors point to positions in that file. */
-    private Optional<ParameterValue> readTemplateFile(YamlValue value, ParameterSchema shape) {
-        var parser = templates.orElseThrow();
-        var files = new TemplateFiles(value.position(), problems);
-        return read(value, new ParameterSchema.PathSchema(false)).flatMap(source -> {
-            Function<Optional<JinjaTemplate>, ParameterValue> toParameter =
-                    template -> new ParameterValue.JinjaFileParameter(
-                            source, template, parser.createJinjaContext(), value.position());
-            if (!(source instanceof ParameterValue.ConstantParameter(Path path))) {
-                return Optional.of(toParameter.apply(Optional.empty()));
-            }
-            if (TemplateFiles.isJinja(path)) {
-                return files.parseJinja(path).map(template -> toParameter.apply(Optional.of(template)));
-            }
-            return files.read(path)
-                    .flatMap(content -> parser.readFile(
-                            YamlDocument.createStringScalar(path.toString(), toUnixLineEndings(content)), step))
-                    .flatMap(template -> checkExpressionType(template, shape))
-                    .map(text -> new ParameterValue.TemplateFileParameter(String.valueOf(path.getFileName()), text));
-        });
+    private Optional<ParameterValue> readTemplateFile(YamlValue value) {
+        var files = new TemplateFiles(value.position(), templates.orElseThrow(), step);
+        return read(value, new ParameterSchema.PathSchema(false))
+                .flatMap(source -> source instanceof ParameterValue.ConstantParameter(Path path)
+                        ? files.parse(path, files.parser().problems())
+                                .map(template -> new ParameterValue.TemplateFileParameter(
+                                        source, Optional.of(template), files, template.references()))
+                        : Optional.of(new ParameterValue.TemplateFileParameter(
+                                source, Optional.empty(), files, files.parser().listReferencesOfUnknownFile())));
     }
 
     private static boolean isEvaluatedAtRunTime(ParameterSchema shape) {
@@ -149,11 +126,9 @@ record ParameterReader(
             case ParameterSchema.ListSchema(var item, var _) ->
                 readRunTimeValue(scalar, item).map(slot -> new ParameterValue.ListParameter(List.of(slot)));
             case ParameterSchema.ConditionSchema _ ->
-                reader.parseExpressionWithOptionalBraces(scalar, step)
-                        .flatMap(expression ->
-                                checkExpressionType(new Template.SingleExpression(scalar, expression), shape));
+                reader.parseCondition(scalar, step).flatMap(condition -> checkExpressionType(condition, shape));
             case ParameterSchema _ ->
-                ExpressionTemplateParser.hasExpression(scalar)
+                scalar.isTemplate()
                         ? reader.parseTemplate(scalar, step).flatMap(template -> checkExpressionType(template, shape))
                         : readLiteral(scalar, shape);
         };
@@ -169,12 +144,13 @@ record ParameterReader(
         if (!(value instanceof Scalar scalar) || scalar.isNull() || scalar.isEncryptedOrTemplated()) {
             return reportTypeMismatch(value, shape);
         }
-        // Preserve the original text of a number, so that version 1.20 does not become 1.2.
+        // A string parameter keeps the text of a number or a word, so that 1.20 is not 1.2 and `no` is not false.
         var isText = shape instanceof ParameterSchema.StringSchema
-                && (scalar.kind() == ScalarKind.INT || scalar.kind() == ScalarKind.FLOAT);
+                && !scalar.text().matches("true|True|TRUE|false|False|FALSE");
         var usesRawText = shape instanceof ParameterSchema.EnumSchema
                 || shape instanceof ParameterSchema.SecretSchema
-                || shape instanceof ParameterSchema.SecretTextSchema;
+                || shape instanceof ParameterSchema.SecretTextSchema
+                || shape instanceof ParameterSchema.RunTimeTemplateSchema;
         var plain = isText || usesRawText ? scalar.text() : Objects.requireNonNull(scalar.toJavaValue());
         return new ValueConverter(environment, value.position(), problems)
                 .convert(plain, shape)
@@ -229,48 +205,43 @@ record ParameterReader(
     /** Checks the statically known type of an expression. The remaining checks happen during evaluation. */
     private Optional<ParameterValue> checkExpressionType(Template template, ParameterSchema shape) {
         var inner = shape instanceof ParameterSchema.OptionalSchema(var value) ? value : shape;
-        var secret = template.streamExpressions()
-                .filter(expression -> expression.type().isSecret())
-                .findFirst();
+        var secret = template.findSecretUse();
         boolean acceptsSecret = inner instanceof ParameterSchema.SecretTextSchema
-                || (inner instanceof ParameterSchema.SecretSchema && template instanceof Template.SingleExpression);
+                || (inner instanceof ParameterSchema.SecretSchema
+                        && template.type().isSecret());
         if (secret.isPresent() && !acceptsSecret) {
-            problems.accept(
-                    ExpressionCompiler.createSecretMisuseProblem(secret.get().position()));
+            problems.accept(ExpressionErrors.createSecretMisuseProblem(secret.get()));
             return Optional.empty();
         }
-        if (template instanceof Template.SingleExpression(var scalar, var expression)) {
-            var mismatch = switch (expression.type()) {
-                case ExpressionType.DynamicType() -> false;
-                case ExpressionType.OtherCelType(var name) ->
-                    !(inner instanceof ParameterSchema.MapSchema
-                            || inner instanceof ParameterSchema.RunTimeTemplateSchema);
-                case ExpressionType.StaticType(var type, var mayBeMissing) -> !isAssignable(type, inner);
-            };
-            if (mismatch) {
-                problems.accept(Problem.at(
-                        expression.position(),
-                        "wrong-type",
-                        "expected " + shape.describeExpectedValue() + ", but the expression is "
-                                + expression.type().describe(),
-                        ""));
-                return Optional.empty();
-            }
-            if (expression.type().mayBeMissing() && !(shape instanceof ParameterSchema.OptionalSchema)) {
-                problems.accept(Problem.at(
-                        expression.position(),
-                        "missing-value",
-                        "a value is required here, but this input is optional and has no default value",
-                        "set a default value for the input, or make the input required"));
-                return Optional.empty();
-            }
+        var mismatch = switch (template.type()) {
+            case ExpressionType.DynamicType() -> false;
+            case ExpressionType.MappingType() ->
+                !(inner instanceof ParameterSchema.MapSchema || inner instanceof ParameterSchema.RunTimeTemplateSchema);
+            case ExpressionType.StaticType known -> !isAssignable(known.type(), inner);
+        };
+        if (mismatch) {
+            problems.accept(Problem.at(
+                    template.position(),
+                    "wrong-type",
+                    "expected " + shape.describeExpectedValue() + ", but the expression is "
+                            + template.type().describe(),
+                    ""));
+            return Optional.empty();
+        }
+        if (template.type().mayBeMissing() && !(shape instanceof ParameterSchema.OptionalSchema)) {
+            problems.accept(Problem.at(
+                    template.position(),
+                    "missing-value",
+                    "a value is required here, but this input is optional and has no default value",
+                    "set a default value for the input, or make the input required"));
+            return Optional.empty();
         }
         return Optional.of(new ParameterValue.ExpressionParameter(template, shape));
     }
 
     private static boolean isAssignable(ValueType type, ParameterSchema shape) {
         return switch (shape) {
-            case ParameterSchema.StringSchema() ->
+            case ParameterSchema.StringSchema _ ->
                 type != ValueType.SECRET && type != ValueType.STRING_LIST && type != ValueType.BOOL;
             case ParameterSchema.BooleanSchema _, ParameterSchema.ConditionSchema _ -> type == ValueType.BOOL;
             case ParameterSchema.RunTimeTemplateSchema() -> true;
@@ -293,9 +264,7 @@ record ParameterReader(
      */
     Optional<ParameterValue> readRecord(
             ParameterSchema.RecordSchema shape, YamlValue value, SourcePosition position, String noun) {
-        if (JinjaSyntaxDetector.hasJinjaSyntax(value)) {
-            return Optional.empty();
-        }
+
         return switch (value) {
             case Mapping mapping -> readFields(shape, mapping, position, noun);
             case Scalar scalar

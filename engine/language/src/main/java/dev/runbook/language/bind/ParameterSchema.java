@@ -13,7 +13,7 @@ public sealed interface ParameterSchema {
     /** Returns a description of the expected value, with an example where useful. */
     default String describeExpectedValue() {
         return switch (this) {
-            case StringSchema() -> "a string";
+            case StringSchema _ -> "a string";
             case BooleanSchema() -> "true or false";
             case IntegerSchema integer -> "an integer, such as 3";
             case DurationSchema() -> "a duration, such as 90s, 10m or 1h30m";
@@ -32,7 +32,8 @@ public sealed interface ParameterSchema {
         };
     }
 
-    record StringSchema() implements ParameterSchema {}
+    /** The type of a string parameter. For a file mode, a computed integer is written in octal. */
+    record StringSchema(boolean isFileMode) implements ParameterSchema {}
 
     record BooleanSchema() implements ParameterSchema {}
 

@@ -8,6 +8,7 @@ import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.SourcePath;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.OneOrMany;
 import dev.runbook.api.step.RelativeToRunbook;
 import dev.runbook.api.step.ValueType;
@@ -28,7 +29,7 @@ public final class ParameterSchemaFactory {
     private static final Pattern WORD_START = Pattern.compile("(?<=[a-z0-9])([A-Z])");
 
     private static final Map<Class<?>, ParameterSchema> SCALARS = Map.ofEntries(
-            Map.entry(String.class, new ParameterSchema.StringSchema()),
+            Map.entry(String.class, new ParameterSchema.StringSchema(false)),
             Map.entry(boolean.class, new ParameterSchema.BooleanSchema()),
             Map.entry(Boolean.class, new ParameterSchema.BooleanSchema()),
             Map.entry(int.class, new ParameterSchema.IntegerSchema(true)),
@@ -61,13 +62,13 @@ public final class ParameterSchemaFactory {
 
     public static ParameterSchema of(ValueType type) {
         return switch (type) {
-            case STRING -> new ParameterSchema.StringSchema();
+            case STRING -> new ParameterSchema.StringSchema(false);
             case INT -> new ParameterSchema.IntegerSchema(false);
             case BOOL -> new ParameterSchema.BooleanSchema();
             case DURATION -> new ParameterSchema.DurationSchema();
             case PATH -> new ParameterSchema.PathSchema(false);
             case SECRET -> new ParameterSchema.SecretSchema();
-            case STRING_LIST -> new ParameterSchema.ListSchema(new ParameterSchema.StringSchema(), false);
+            case STRING_LIST -> new ParameterSchema.ListSchema(new ParameterSchema.StringSchema(false), false);
         };
     }
 
@@ -87,21 +88,24 @@ public final class ParameterSchemaFactory {
                 .orElse("");
         return new ParameterSchema.ParameterField(
                 toYamlName(component.getName()),
-                of(component.getGenericType(), component.isAnnotationPresent(OneOrMany.class)),
+                of(component.getGenericType(), component),
                 defaultValue,
                 doc,
                 Optional.ofNullable(component.getAnnotation(RelativeToRunbook.class)));
     }
 
-    private static ParameterSchema of(Type type, boolean acceptsSingleValue) {
+    private static ParameterSchema of(Type type, RecordComponent component) {
+        if (type == String.class && component.isAnnotationPresent(OctalMode.class)) {
+            return new ParameterSchema.StringSchema(true);
+        }
         if (type instanceof ParameterizedType generic) {
             var arguments = List.of(generic.getActualTypeArguments());
-            var last = of(arguments.getLast(), acceptsSingleValue);
+            var last = of(arguments.getLast(), component);
             if (generic.getRawType() == Optional.class) {
                 return new ParameterSchema.OptionalSchema(last);
             }
             if (generic.getRawType() == List.class) {
-                return new ParameterSchema.ListSchema(last, acceptsSingleValue);
+                return new ParameterSchema.ListSchema(last, component.isAnnotationPresent(OneOrMany.class));
             }
             if (generic.getRawType() == Map.class && arguments.getFirst() == String.class) {
                 return new ParameterSchema.MapSchema(last);

@@ -1,8 +1,6 @@
 package dev.runbook.language.bind;
 
 import dev.runbook.api.model.SourcePosition;
-import dev.runbook.formats.jinja.JinjaTemplate;
-import dev.runbook.language.expression.JinjaContext;
 import dev.runbook.language.expression.Template;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +19,9 @@ sealed interface ParameterValue {
 
     record ExpressionParameter(Template template, ParameterSchema shape) implements ParameterValue {}
 
-    /** A parameter that names a template file. {@code text} is the content of the file. */
-    record TemplateFileParameter(String fileName, ParameterValue text) implements ParameterValue {}
-
-    /** A parameter that names a Jinja file. {@code template} is empty if the path depends on an expression. */
-    record JinjaFileParameter(
-            ParameterValue path, Optional<JinjaTemplate> template, JinjaContext context, SourcePosition position)
+    /** A parameter that names a template file. {@code template} is empty if the path depends on an expression. */
+    record TemplateFileParameter(
+            ParameterValue path, Optional<Template> template, TemplateFiles files, Set<String> fileReferences)
             implements ParameterValue {}
 
     /** A list parameter in which at least one item contains an expression. */
@@ -57,10 +52,8 @@ sealed interface ParameterValue {
             case ListParameter(var items) -> items.stream().flatMap(ParameterValue::streamReferences);
             case MapParameter(var entries) -> entries.values().stream().flatMap(ParameterValue::streamReferences);
             case MergedMapParameter(var mappings) -> mappings.stream().flatMap(ParameterValue::streamReferences);
-            case TemplateFileParameter(var _, var text) -> text.streamReferences();
-            case JinjaFileParameter file ->
-                Stream.concat(
-                        file.path().streamReferences(), file.context().listFileReferences(file.template()).stream());
+            case TemplateFileParameter file ->
+                Stream.concat(file.path().streamReferences(), file.fileReferences().stream());
             case OptionalParameter(var value) -> value.streamReferences();
             case RecordParameter(var shape, var components, var position) ->
                 components.stream().flatMap(ParameterValue::streamReferences);

@@ -3,6 +3,7 @@ package dev.runbook.language.bind;
 import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.formats.jinja.JinjaValue;
 import dev.runbook.language.expression.EvaluationResult;
 import dev.runbook.language.expression.ExpressionScope;
 import dev.runbook.language.expression.Template;
@@ -40,8 +41,8 @@ record StaticParameterConverter(Map<String, Object> inputs) {
         return switch (slot) {
             case ParameterValue.ConstantParameter(var value) -> convertConstant(value);
             case ParameterValue.ExpressionParameter(var template, var shape) -> convertExpression(template);
-            case ParameterValue.TemplateFileParameter(var _, var text) -> convert(text);
-            case ParameterValue.JinjaFileParameter file -> new RawStepParameter.ExpressionValue("", file.references());
+            case ParameterValue.TemplateFileParameter file ->
+                new RawStepParameter.ExpressionValue("", file.references());
             case ParameterValue.OptionalParameter(var inner) -> convert(inner);
             case ParameterValue.ListParameter(var items) ->
                 new RawStepParameter.ListValue(
@@ -69,6 +70,7 @@ record StaticParameterConverter(Map<String, Object> inputs) {
                 map.forEach((name, item) -> fields.put(String.valueOf(name), convertConstant(item)));
                 yield new RawStepParameter.MappingValue(fields);
             }
+            case JinjaValue.Secret secret -> convertConstant(secret.text());
             case SecretText _, RunTimeText _ -> new RawStepParameter.ConstantValue(value.toString());
             case Record instance -> {
                 Map<String, RawStepParameter> fields = new LinkedHashMap<>();

@@ -8,6 +8,7 @@ import dev.runbook.api.model.SourcePath;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.model.TextParseException;
 import dev.runbook.api.step.Durations;
+import dev.runbook.formats.jinja.JinjaValue;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
@@ -41,17 +42,22 @@ import java.util.function.Consumer;
 /** Converts plain values to the Java types of step parameters. Methods return empty after reporting an error. */
 record ValueConverter(InvocationEnvironment environment, SourcePosition position, Consumer<Problem> problems) {
     Optional<Object> convert(Object value, ParameterSchema shape) {
+        if (value instanceof JinjaValue.Secret secret) {
+            return convert(secret.text(), shape);
+        }
         return switch (shape) {
-            case StringSchema()
+            case StringSchema(var isFileMode)
+            when isFileMode && value instanceof Long bits -> Optional.of("%04o".formatted(bits));
+            case StringSchema _
             when value instanceof SensitiveString || value instanceof SecretText ->
                 reject("secret-use", "a secret cannot be passed to a plain-text parameter", "");
-            case StringSchema()
+            case StringSchema _
             when value instanceof Boolean ->
                 reject(
                         "wrong-type",
                         "expected a string, not " + describeValue(value),
                         "put the value in quotes: \"" + value + "\"");
-            case StringSchema() ->
+            case StringSchema _ ->
                 ScalarFormatter.of(value).map(Object.class::cast).or(() -> reportTypeMismatch(shape, value));
             case BooleanSchema() -> value instanceof Boolean ? Optional.of(value) : reportTypeMismatch(shape, value);
             case IntegerSchema(var isInt)
@@ -198,6 +204,7 @@ record ValueConverter(InvocationEnvironment environment, SourcePosition position
             case Double number -> "the number " + number;
             case Boolean flag -> "the boolean " + flag;
             case List<?> list -> "a list";
+            case JinjaValue.None _ -> "nothing";
             case SensitiveString _, SecretText _ -> "a secret";
             default -> ScalarFormatter.of(value).orElse("a mapping");
         };

@@ -1,138 +1,140 @@
 package dev.runbook.language.expression;
 
-import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RunTimeExpression;
+import dev.runbook.api.model.RunTimeExpression.ResultField;
 import dev.runbook.api.model.RunTimeText;
-import dev.runbook.api.model.SourcePosition;
-import dev.runbook.formats.cel.RunTimeEvaluator;
-import java.util.ArrayList;
+import dev.runbook.formats.jinja.JinjaException;
+import dev.runbook.formats.jinja.JinjaValue;
+import dev.runbook.formats.jinja.LazyMap;
+import dev.runbook.formats.jinja.PythonFormat;
+import dev.runbook.formats.jinja.TemplateChecker.VariableUse;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.regex.Pattern;
+import java.util.TreeMap;
 
 /**
- * Prepares expressions for evaluation at run time. Values that are already known are evaluated during planning. Errors
+ * Prepares a template for evaluation at run time. Values that are already known are evaluated during planning. Errors
  * are therefore found early, and the plan does not depend on the runbook or inventory files.
  */
-public record RunTimeBinder(ExpressionScope scope) {
-    /** Partially evaluates a condition and returns it as a {@link RunTimeExpression}. */
-    public EvaluationResult bindCondition(Template.SingleExpression condition) {
-        var expression = condition.expression();
-        return deferEvaluationToRunTime(expression).orElseGet(() -> switch (expression.evaluate(scope)) {
-            case EvaluationResult.EvaluatedValue(Boolean holds) ->
-                new EvaluationResult.EvaluatedValue(
-                        new RunTimeExpression(condition.scalar().text().strip(), "{}", Map.of(), Optional.of(holds)));
-            case EvaluationResult.EvaluationFailure failure -> failure;
-            case EvaluationResult.EvaluatedValue _, EvaluationResult.MissingValue _ ->
-                new EvaluationResult.EvaluationFailure(Problem.at(
-                        expression.position(),
-                        "wrong-type",
-                        "on host " + scope.host().name() + ", the condition does not evaluate to true or false",
-                        "use a comparison, such as x == \"yes\""));
-        });
-    }
+public record RunTimeBinder(Template template, ExpressionScope scope) {
+    private static final List<List<String>> EVERYTHING = List.of(List.of());
 
-    /** Partially evaluates a message template and returns it as a {@link RunTimeText}. */
-    public EvaluationResult partiallyEvaluateTemplate(Template template) {
-        List<Template.TemplatePart> written = switch (template) {
-            case Template.SingleExpression single ->
-                List.of(new Template.TemplatePart.EmbeddedExpression(single.expression()));
-            case Template.InterpolatedString mixed -> mixed.parts();
-        };
-        var parts = new ArrayList<RunTimeText.RunTimeTextPart>();
-        for (var part : written) {
-            var result = switch (part) {
-                case Template.TemplatePart.Literal(var text) -> new EvaluationResult.EvaluatedValue(text);
-                case Template.TemplatePart.EmbeddedExpression(var expression) ->
-                    deferEvaluationToRunTime(expression).orElseGet(() -> expression.evaluate(scope));
-            };
-            if (result instanceof EvaluationResult.EvaluationFailure) {
-                return result;
-            }
-            var value =
-                    result instanceof EvaluationResult.EvaluatedValue(var found) ? CelExpression.toCel(found) : "null";
-            parts.add(
-                    value instanceof RunTimeExpression deferred
-                            ? new RunTimeText.RunTimeTextPart("", Optional.of(deferred))
-                            : new RunTimeText.RunTimeTextPart(value.toString(), Optional.empty()));
+    /** Returns the condition as a {@link RunTimeExpression}. */
+    public EvaluationResult bindCondition() {
+        var source = template.scalar().text().strip();
+        var deferred = template.compute(scope, variables -> defer(source, variables));
+        if (!(deferred instanceof EvaluationResult.MissingValue)) {
+            return deferred;
         }
-        return new EvaluationResult.EvaluatedValue(new RunTimeText(parts));
-    }
-
-    /**
-     * Defers an expression that uses step results until run time. Returns empty if the expression can be evaluated
-     * during planning.
-     */
-    private Optional<EvaluationResult> deferEvaluationToRunTime(Expression expression) {
-        return switch (expression) {
-            case Expression.HostVariable _ -> Optional.empty();
-            case Expression.NameReference(var name, var definition, var position) ->
-                deferEvaluationToRunTime(name, Map.of(name, definition), position, _ -> Optional.empty());
-            case CelExpression cel ->
-                deferEvaluationToRunTime(cel.text(), cel.definitions(), cel.position(), cel::findUnreadableValue);
+        return switch (template.evaluateCondition(scope)) {
+            case ParameterBindingResult.BoundValue<Boolean>(var holds) ->
+                new EvaluationResult.EvaluatedValue(new RunTimeExpression(source, "{}", Map.of(), Optional.of(holds)));
+            case ParameterBindingResult.BindFailure<Boolean>(var problems) ->
+                new EvaluationResult.EvaluationFailure(problems.getFirst());
         };
     }
 
-    private Optional<EvaluationResult> deferEvaluationToRunTime(
-            String source,
-            Map<String, VariableDefinition> definitions,
-            SourcePosition position,
-            Function<Map<String, Object>, Optional<EvaluationResult>> findUnreadableValue) {
-        var known = new HashMap<String, Object>();
-        var constants = new HashMap<String, Optional<Object>>();
-        var results = new HashMap<String, RunTimeExpression.ResultField>();
-        for (var entry : definitions.entrySet()) {
-            var name = entry.getKey();
-            switch (entry.getValue().evaluate(scope, position)) {
-                case EvaluationResult.EvaluationFailure failure -> {
-                    return Optional.of(failure);
+    /** Returns the message as a {@link RunTimeText}, in which an encrypted variable appears as its name. */
+    public EvaluationResult bindText() {
+        var deferred =
+                template.compute(scope, variables -> defer(template.scalar().text(), variables));
+        var result = deferred instanceof EvaluationResult.MissingValue ? template.render(scope) : deferred;
+        if (!(result instanceof EvaluationResult.EvaluatedValue(var value))) {
+            return result;
+        }
+        return new EvaluationResult.EvaluatedValue(
+                value instanceof RunTimeExpression expression
+                        ? new RunTimeText(List.of(new RunTimeText.RunTimeTextPart("", Optional.of(expression))))
+                        : RunTimeText.of(value.toString()));
+    }
+
+    /** Returns a {@link RunTimeExpression}, or none if the template uses no command result. */
+    private Object defer(String source, JinjaContext variables) {
+        var results = new HashMap<String, ResultField>();
+        var known = new TreeMap<>(template.uses());
+        for (var name : template.uses().keySet()) {
+            var value = template.isRunTimeValue(name) ? variables.lookUp(name) : name;
+            if (value instanceof ResultField field) {
+                results.put(name, field);
+                known.remove(name);
+            } else if (value instanceof List<?> items && !items.isEmpty() && items.getFirst() instanceof ResultField) {
+                for (int index = 0; index < items.size(); index++) {
+                    results.put("%s[%04d]".formatted(name, index), (ResultField) items.get(index));
                 }
-                case EvaluationResult.MissingValue _ -> constants.put(name, Optional.empty());
-                case EvaluationResult.EvaluatedValue(RunTimeExpression.ResultField field) -> results.put(name, field);
-                case EvaluationResult.EvaluatedValue(List<?> items)
-                when !items.isEmpty() && items.getFirst() instanceof RunTimeExpression.ResultField -> {
-                    for (int index = 0; index < items.size(); index++) {
-                        results.put(
-                                "%s[%04d]".formatted(name, index), (RunTimeExpression.ResultField) items.get(index));
-                    }
-                }
-                case EvaluationResult.EvaluatedValue(var value) -> {
-                    known.put(name, value);
-                    constants.put(name, Optional.of(omitUnusedVariables(name, CelExpression.toCel(value), source)));
-                }
+                known.remove(name);
             }
         }
-        return results.isEmpty()
-                ? Optional.empty()
-                : findUnreadableValue
-                        .apply(known)
-                        .or(() -> Optional.of(new EvaluationResult.EvaluatedValue(new RunTimeExpression(
-                                source, RunTimeEvaluator.encodeConstants(constants), results, Optional.empty()))));
+        if (results.isEmpty()) {
+            return JinjaValue.None.NONE;
+        }
+        var constants = new LinkedHashMap<String, Object>();
+        known.forEach((name, uses) -> {
+            try {
+                findConstant(name, uses, variables).ifPresent(value -> constants.put(name, value));
+            } catch (JinjaException e) {
+                throw e.at(uses.getFirst().position());
+            }
+        });
+        return new RunTimeExpression(source, PythonFormat.formatLiteral(constants), results, Optional.empty());
+    }
+
+    private Optional<Object> findConstant(String name, List<VariableUse> uses, JinjaContext variables) {
+        if (uses.getFirst().isCalled()) {
+            throw JinjaException.unsupported("\"" + name + "\" together with the result of a command");
+        }
+        int length = name.split("\\.", -1).length;
+        var paths = uses.stream()
+                .map(use -> use.path().subList(length, use.path().size()))
+                .toList();
+        return copyUsedParts(variables.lookUp(name), paths, uses.stream().anyMatch(VariableUse::isOptional));
     }
 
     /**
-     * Omits the inventory variables that an expression does not use, because the plan that stores them is copied to
-     * every host.
+     * Copies the parts of a value that the paths select, because the plan stores them and is sent to hosts. Returns
+     * empty for an undefined value that the template allows for.
      */
-    private static Object omitUnusedVariables(String name, Object value, String source) {
-        if (!(value instanceof Map<?, ?> entries) || !Set.of("vars", "hostvars").contains(name)) {
-            return value;
-        }
-        var used = new LinkedHashMap<Object, Object>();
-        entries.forEach((key, entry) -> {
-            if (name.equals("hostvars")) {
-                used.put(key, omitUnusedVariables("vars", entry, source));
-            } else if (Pattern.compile("\\b" + Pattern.quote(key.toString()) + "\\b")
-                    .matcher(source)
-                    .find()) {
-                used.put(key, entry);
+    private Optional<Object> copyUsedParts(Object value, List<List<String>> paths, boolean isOptional) {
+        return switch (value) {
+            case JinjaValue.Undefined _ when isOptional -> Optional.empty();
+            case JinjaValue.Undefined(var failure) -> throw failure;
+            case JinjaValue.Secret _ ->
+                throw JinjaException.of(
+                        JinjaException.Kind.SECRET, ExpressionErrors.createSecretMisuseProblem(template.position()));
+            case List<?> items ->
+                Optional.of(items.stream()
+                        .map(item -> copyUsedParts(item, EVERYTHING, false).orElseThrow())
+                        .toList());
+            case Map<?, ?> map -> {
+                boolean usesAll = paths.contains(List.of());
+                var copy = new LinkedHashMap<Object, Object>();
+                for (var key : usesAll
+                        ? listKeys(map)
+                        : paths.stream().map(List::getFirst).toList()) {
+                    var rest = usesAll
+                            ? EVERYTHING
+                            : paths.stream()
+                                    .filter(path -> path.getFirst().equals(key))
+                                    .map(path -> path.subList(1, path.size()))
+                                    .toList();
+                    copyUsedParts(LazyMap.lookUp(map, key), rest, isOptional).ifPresent(part -> copy.put(key, part));
+                }
+                yield Optional.of(copy);
             }
-        });
-        return used;
+            default -> Optional.of(value);
+        };
+    }
+
+    /** Of the variables of a host, as in {@code hostvars[name].ip}, only those that the template names are kept. */
+    private Collection<?> listKeys(Map<?, ?> map) {
+        return map instanceof LazyMap lazy && lazy.hasIncompleteKeys()
+                ? template.listWords().stream()
+                        .filter(map::containsKey)
+                        .sorted()
+                        .toList()
+                : map.keySet();
     }
 }

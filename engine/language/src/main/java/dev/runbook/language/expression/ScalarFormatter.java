@@ -1,18 +1,21 @@
 package dev.runbook.language.expression;
 
 import dev.runbook.api.step.Durations;
+import dev.runbook.formats.jinja.Values;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Converts scalar values to strings. */
+/** Converts scalar values to strings, as Jinja prints them. */
 public final class ScalarFormatter {
     private ScalarFormatter() {}
 
     /** Returns the value as a string, or empty for lists, mappings and secrets. */
     public static Optional<String> of(Object value) {
         return switch (value) {
-            case String _, Long _, Double _, Boolean _, Path _ -> Optional.of(value.toString());
+            case Double number when !Double.isFinite(number) -> Optional.empty();
+            case String _, Number _, Boolean _ -> Optional.of(Values.toText(value));
+            case Path _ -> Optional.of(value.toString());
             case Duration duration -> Optional.of(Durations.format(duration));
             default -> Optional.empty();
         };

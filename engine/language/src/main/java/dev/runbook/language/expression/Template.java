@@ -1,109 +1,127 @@
 package dev.runbook.language.expression;
 
-import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SecretText;
-import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.model.SourcePosition;
+import dev.runbook.formats.jinja.JinjaException;
+import dev.runbook.formats.jinja.JinjaTemplate;
+import dev.runbook.formats.jinja.JinjaType;
+import dev.runbook.formats.jinja.JinjaValue;
+import dev.runbook.formats.jinja.TemplateChecker.VariableUse;
+import dev.runbook.formats.jinja.Values;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
-/** A YAML scalar that contains expressions. */
-public sealed interface Template {
-    Scalar scalar();
+/** A YAML scalar, a condition or a file with Jinja, whose names have been resolved. */
+public final class Template {
+    private final Scalar scalar;
+    private final JinjaTemplate jinja;
+    private final NameResolver names;
+    private final Set<String> references;
+    private final ExpressionType type;
 
-    Set<String> references();
+    /** The typed input or output of which the template consists. A parameter receives such a value unconverted. */
+    private final Optional<VariableDefinition> typedValue;
 
-    EvaluationResult evaluate(ExpressionScope scope);
-
-    /** Returns the expressions of the template, in order. */
-    default Stream<Expression> streamExpressions() {
-        return switch (this) {
-            case SingleExpression single -> Stream.of(single.expression());
-            case InterpolatedString mixed ->
-                mixed.parts().stream()
-                        .flatMap(part -> part instanceof TemplatePart.EmbeddedExpression(var expression)
-                                ? Stream.of(expression)
-                                : Stream.empty());
-        };
+    Template(Scalar scalar, JinjaTemplate jinja, JinjaType inferred, NameResolver names) {
+        this.scalar = scalar;
+        this.jinja = jinja;
+        this.names = names;
+        references = names.listReferences(jinja.listNames());
+        typedValue = jinja.findSoleName()
+                .filter(name -> name.contains(".") && names.uses().containsKey(name))
+                .map(names.declarations()::definitionOf)
+                .filter(definition -> definition.type() instanceof ExpressionType.StaticType);
+        type = typedValue.map(VariableDefinition::type).orElseGet(() -> ExpressionType.of(inferred));
     }
 
-    /** A template that consists of a single expression, whose value keeps its type. */
-    record SingleExpression(Scalar scalar, Expression expression) implements Template {
-        @Override
-        public Set<String> references() {
-            return expression.references();
-        }
+    public Scalar scalar() {
+        return scalar;
+    }
 
-        @Override
-        public EvaluationResult evaluate(ExpressionScope scope) {
-            return expression.evaluate(scope);
-        }
+    public SourcePosition position() {
+        return scalar.position();
+    }
+
+    public ExpressionType type() {
+        return type;
     }
 
     /**
-     * A template that mixes literal text with expressions and evaluates to a string, or to a {@link SecretText} if it
-     * contains a secret.
+     * Returns the qualified names on which the value depends, directly or indirectly. A variable that differs between
+     * hosts has the prefix {@code vars.}.
      */
-    record InterpolatedString(Scalar scalar, List<TemplatePart> parts) implements Template {
-        public InterpolatedString {
-            parts = List.copyOf(parts);
-        }
+    public Set<String> references() {
+        return references;
+    }
 
-        @Override
-        public Set<String> references() {
-            return streamExpressions()
-                    .flatMap(expression -> expression.references().stream())
-                    .collect(Collectors.toUnmodifiableSet());
-        }
+    /** Returns the position at which the template first names a secret input. */
+    public Optional<SourcePosition> findSecretUse() {
+        return names.secretUse();
+    }
 
-        @Override
-        public EvaluationResult evaluate(ExpressionScope scope) {
-            var pieces = new ArrayList<Object>();
-            for (var part : parts) {
-                switch (part) {
-                    case TemplatePart.Literal(var fixed) -> pieces.add(fixed);
-                    case TemplatePart.EmbeddedExpression(var expression) -> {
-                        var result = expression.evaluate(scope);
-                        var formatted = result instanceof EvaluationResult.EvaluatedValue(var value)
-                                ? toTextSegment(value)
-                                : Optional.empty();
-                        if (formatted.isEmpty()) {
-                            return createInterpolationFailure(expression, result, scope);
-                        }
-                        pieces.add(formatted.get());
-                    }
-                }
-            }
-            var text = SecretText.join(pieces);
-            return new EvaluationResult.EvaluatedValue(
-                    text.findPlainText().map(Object.class::cast).orElse(text));
-        }
+    /** Returns the value on one host. As in Ansible, a template that outputs a single value keeps its type. */
+    public EvaluationResult evaluate(ExpressionScope scope) {
+        return evaluate(scope, Values::requireComplete);
+    }
 
-        private static Optional<?> toTextSegment(Object value) {
-            return value instanceof SensitiveString || value instanceof SecretText
-                    ? Optional.of(value)
-                    : ScalarFormatter.of(value);
-        }
+    /** Returns the value for a variable, which may contain mappings that cannot be listed, such as a host's facts. */
+    EvaluationResult evaluateAsVariable(ExpressionScope scope) {
+        return evaluate(scope, Function.identity());
+    }
 
-        private static EvaluationResult createInterpolationFailure(
-                Expression expression, EvaluationResult result, ExpressionScope scope) {
-            if (result instanceof EvaluationResult.EvaluationFailure) {
-                return result;
-            }
-            var actual = result instanceof EvaluationResult.MissingValue ? "null" : "a list or mapping";
-            var summary = "on host %s, the expression evaluates to %s, which cannot be inserted into a string"
-                    .formatted(scope.host().name(), actual);
-            return new EvaluationResult.EvaluationFailure(Problem.at(expression.position(), "wrong-type", summary, ""));
+    private EvaluationResult evaluate(ExpressionScope scope, Function<Object, Object> finish) {
+        return typedValue
+                .map(definition -> definition.evaluate(scope, position()))
+                .orElseGet(() -> compute(scope, variables -> finish.apply(jinja.evaluate(variables::lookUp))));
+    }
+
+    /** Returns the output on one host as a {@link dev.runbook.api.model.SecretText}. */
+    public EvaluationResult render(ExpressionScope scope) {
+        return compute(scope, variables -> jinja.render(variables::lookUp));
+    }
+
+    /** Returns the value of a condition, or an error if the value is not a boolean. */
+    public ParameterBindingResult<Boolean> evaluateCondition(ExpressionScope scope) {
+        var result = evaluate(scope);
+        if (result instanceof EvaluationResult.EvaluatedValue(Boolean holds)) {
+            return new ParameterBindingResult.BoundValue<>(holds);
+        }
+        return new ParameterBindingResult.BindFailure<>(List.of(
+                result instanceof EvaluationResult.EvaluationFailure(var problem)
+                        ? problem
+                        : ExpressionErrors.createNotBooleanProblem(
+                                position(),
+                                "on host " + scope.host().name()
+                                        + ", the condition does not evaluate to true or false")));
+    }
+
+    /** Runs a computation with the variables of a host, and turns its failure into a problem. */
+    EvaluationResult compute(ExpressionScope scope, Function<JinjaContext, Object> computation) {
+        var variables = new JinjaContext(names.declarations(), names.uses().keySet(), scope, position());
+        try {
+            var value = computation.apply(variables);
+            return value == JinjaValue.None.NONE
+                    ? new EvaluationResult.MissingValue()
+                    : new EvaluationResult.EvaluatedValue(value);
+        } catch (JinjaException e) {
+            return new EvaluationResult.EvaluationFailure(
+                    variables.explain(e, names.isFile() ? "template-failed" : "expression-failed"));
         }
     }
 
-    sealed interface TemplatePart {
-        record Literal(String text) implements TemplatePart {}
+    Map<String, List<VariableUse>> uses() {
+        return names.uses();
+    }
 
-        record EmbeddedExpression(Expression expression) implements TemplatePart {}
+    Set<String> listWords() {
+        return jinja.listNames();
+    }
+
+    boolean isRunTimeValue(String name) {
+        var declared = names.declarations().values().get(name);
+        return declared != null && declared.atRunTime();
     }
 }

@@ -1,15 +1,14 @@
 package dev.runbook.language.expression;
 
-import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
-import dev.runbook.api.step.ValueType;
-import dev.runbook.formats.cel.CelEvaluator;
-import java.util.ArrayList;
+import dev.runbook.formats.jinja.JinjaException;
+import dev.runbook.formats.jinja.JinjaType;
+import dev.runbook.formats.jinja.LazyMap;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,8 +22,6 @@ import java.util.stream.Collectors;
 public record VariableDefinition(ExpressionType type, Set<String> references, Evaluator evaluator) {
     /** Marks a dependency on a value that is not known yet, such as a host group when there is no inventory. */
     public static final String UNKNOWN_REFERENCE = "<unknown>";
-
-    private static final ExpressionType DYNAMIC = new ExpressionType.DynamicType();
 
     /** Computes the value of an expression variable. */
     @FunctionalInterface
@@ -72,72 +69,57 @@ public record VariableDefinition(ExpressionType type, Set<String> references, Ev
                         .<EvaluationResult>map(EvaluationResult.EvaluatedValue::new)
                         .orElseGet(() -> name.startsWith("inputs.")
                                 ? new EvaluationResult.MissingValue()
-                                : new EvaluationResult.EvaluationFailure(
-                                        Expression.createMissingValueProblem(writtenName, scope, usage))));
+                                : new EvaluationResult.EvaluationFailure(Problem.at(
+                                        usage,
+                                        "missing-value",
+                                        writtenName + " has no value on host "
+                                                + scope.host().name(),
+                                        "the referenced step was skipped; change its \"hosts\" or \"when\" field, or use"
+                                                + " the same \"when\" condition for this step"))));
     }
 
     public static VariableDefinition ofTemplate(Template template) {
-        var type = template instanceof Template.SingleExpression single
-                ? single.expression().type()
-                : new ExpressionType.StaticType(ValueType.STRING, false);
-        // A variable is evaluated at each use, so a chain of variables can double in size and in time with each link.
-        var guard = new EvaluationGuard();
         return new VariableDefinition(
-                type,
-                template.references(),
-                (scope, _) ->
-                        EvaluationResult.withinLimits(guard, template.scalar().position(), () -> {
-                            var result = template.evaluate(scope);
-                            if (result instanceof EvaluationResult.EvaluatedValue(var value)) {
-                                var _ = CelEvaluator.checkSize(value);
-                            }
-                            return result;
-                        }));
+                template.type(), template.references(), (scope, _) -> template.evaluateAsVariable(scope));
     }
 
-    /** Defines a list variable from the given items, omitting the items that evaluate to null. */
+    /** Defines a list variable. As in Ansible, an undefined item is an error only where the item is used. */
     public static VariableDefinition ofList(List<VariableDefinition> items) {
-        return new VariableDefinition(DYNAMIC, collectReferences(items), (scope, usage) -> {
-            List<Object> values = new ArrayList<>();
-            for (var item : items) {
-                var result = item.evaluate(scope, usage);
-                if (result instanceof EvaluationResult.EvaluationFailure) {
-                    return result;
-                }
-                if (result instanceof EvaluationResult.EvaluatedValue(var value)) {
-                    values.add(value);
-                }
+        return new VariableDefinition(ExpressionType.of(JinjaType.LIST), collectReferences(items), (scope, usage) -> {
+            var results =
+                    items.stream().map(item -> item.evaluate(scope, usage)).toList();
+            try {
+                return new EvaluationResult.EvaluatedValue(results.stream()
+                        .map(result -> JinjaContext.toValue(result, usage))
+                        .toList());
+            } catch (JinjaException e) {
+                return new EvaluationResult.EvaluationFailure(
+                        ExpressionErrors.translate(e, "", "expression-failed", usage));
             }
-            return new EvaluationResult.EvaluatedValue(values);
         });
     }
 
-    /** Defines a map variable from the given entries, omitting the entries that evaluate to null. */
-    public static VariableDefinition ofMapping(Map<String, VariableDefinition> entries) {
-        return new VariableDefinition(DYNAMIC, collectReferences(entries.values()), (scope, usage) -> {
-            Map<String, Object> values = new LinkedHashMap<>();
-            for (var entry : entries.entrySet()) {
-                var result = entry.getValue().evaluate(scope, usage);
-                if (result instanceof EvaluationResult.EvaluationFailure) {
-                    return result;
-                }
-                if (result instanceof EvaluationResult.EvaluatedValue(var value)) {
-                    values.put(entry.getKey(), value);
-                }
-            }
-            return new EvaluationResult.EvaluatedValue(values);
-        });
+    /** Defines a mapping variable, whose entries are evaluated when they are used. */
+    public static VariableDefinition ofMapping(Map<Object, VariableDefinition> entries) {
+        return new VariableDefinition(
+                new ExpressionType.MappingType(),
+                collectReferences(entries.values()),
+                (scope, usage) -> new EvaluationResult.EvaluatedValue(new LazyMap(
+                        entries.keySet(),
+                        key -> JinjaContext.toValue(
+                                Objects.requireNonNull(entries.get(key)).evaluate(scope, usage), usage))));
     }
 
-    /**
-     * Returns a copy of this variable definition that evaluates to null instead of failing, for example when the step
-     * that sets the variable was skipped.
-     */
-    public VariableDefinition withNullIfEvaluationFails() {
-        return new VariableDefinition(type, references, (scope, usage) -> {
-            var result = evaluate(scope, usage);
-            return result instanceof EvaluationResult.EvaluationFailure ? new EvaluationResult.MissingValue() : result;
-        });
+    /** Defines the list of those outputs of a loop whose steps have run. */
+    public static VariableDefinition ofLoopOutputs(List<VariableDefinition> items) {
+        return new VariableDefinition(
+                new ExpressionType.DynamicType(),
+                collectReferences(items),
+                (scope, usage) -> new EvaluationResult.EvaluatedValue(items.stream()
+                        .map(item -> item.evaluate(scope, usage))
+                        .filter(EvaluationResult.EvaluatedValue.class::isInstance)
+                        .map(result -> JinjaContext.toValue(result, usage))
+                        .toList()));
     }
 
     private static Set<String> collectReferences(Collection<VariableDefinition> parts) {

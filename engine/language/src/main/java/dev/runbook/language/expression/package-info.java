@@ -1,5 +1,5 @@
 /**
- * Expressions in {@code ${{ }}}, which are type-checked when a runbook is loaded and evaluated during planning.
+ * The Jinja of a runbook, which is checked when the runbook is loaded and evaluated during planning.
  *
  * <p>This package does not depend on steps or their parameters.
  */

@@ -106,7 +106,7 @@ public final class JsonSchemas {
 
     private static ObjectNode buildLiteralSchema(ParameterSchema shape) {
         return switch (shape) {
-            case ParameterSchema.StringSchema() -> createTypeSchema("string", "number");
+            case ParameterSchema.StringSchema _ -> createTypeSchema("string", "number");
             case ParameterSchema.BooleanSchema() -> createTypeSchema("boolean");
             case ParameterSchema.IntegerSchema(var isInt) ->
                 createTypeSchema("integer")

@@ -29,7 +29,7 @@ properties:
     description: 'Steps that run on the hosts on which a step that notifies them has changed something.'
     type: [array, 'null']
     items: {$ref: '#/$defs/steps/items'}
-  vars: {description: 'Named values, which expressions refer to as vars.<name>.', $ref: '#/$defs/namedValues'}
+  vars: {description: 'Named values, which expressions refer to by name.', $ref: '#/$defs/namedValues'}
   environment: {$ref: '#/$defs/step/properties/environment'}
   outputs: {description: 'Named values that an including runbook refers to as steps.<id>.<name>.', $ref: '#/$defs/namedValues'}
   allow: {$ref: '#/$defs/allow'}
@@ -90,15 +90,15 @@ $defs:
     anyOf: [{type: integer, minimum: 1}, {$ref: '#/$defs/expression'}, {type: 'null'}]
   namedValues: {type: [object, 'null']}
   expression:
-    description: 'A CEL expression between ${{ and }}. Its type is checked when the runbook is loaded.'
+    description: 'A string with Jinja. Its names and types are checked when the runbook is loaded.'
     type: string
-    pattern: '\$\{\{'
+    pattern: '\{[{%]'
   duration: {description: 'A duration with a unit, such as 500ms, 90s, 10m or 1h30m.', type: string}
   path:
     description: 'The path of a file on the controller, relative to the current directory, or the URL of a backup in a store, such as s3://bucket/prod/latest.'
     type: string
     pattern: '\S'
-  text: {type: [string, number, 'null'], not: {type: string, pattern: '\$\{\{'}}
+  text: {type: [string, number, 'null'], not: {type: string, pattern: '\{[{%]'}}
   inputText: {type: [string, number, 'null']}
   hosts:
     description: 'An Ansible-style host pattern of groups, hosts, globs or subscripts such as group[0]. Use & to intersect and ! to exclude. May refer to inputs.'
@@ -153,13 +153,13 @@ $defs:
         type: [string, 'null']
       hosts: {description: 'A host pattern that overrides the hosts of the runbook for this step.', $ref: '#/$defs/hosts'}
       when:
-        description: 'A CEL condition, or a list of conditions that must all be true. The step is skipped on the other hosts.'
+        description: 'A Jinja condition, or a list of conditions that must all be true. The step is skipped on the other hosts.'
         type: [boolean, string, array, 'null']
         items: {type: [boolean, string]}
       timeout:
         description: 'The timeout for the waits and commands of this step. May refer to inputs.'
         anyOf: [{$ref: '#/$defs/duration'}, {$ref: '#/$defs/expression'}, {type: 'null'}]
-      vars: {description: 'Named values, which expressions refer to as vars.<name>.', $ref: '#/$defs/namedValues'}
+      vars: {description: 'Named values, which expressions refer to by name.', $ref: '#/$defs/namedValues'}
       loop:
         description: 'A list. The step is repeated for each entry, which expressions refer to as `item`.'
         anyOf: [{type: array}, {$ref: '#/$defs/expression'}]
@@ -188,7 +188,7 @@ $defs:
         description: 'The pause between two attempts. The default is 5s.'
         anyOf: [{$ref: '#/$defs/duration'}, {$ref: '#/$defs/expression'}, {type: 'null'}]
       until:
-        description: 'A CEL condition on `result` that an attempt of a read-only command or a uri step must meet.'
+        description: 'A Jinja condition on `result` that an attempt of a read-only command or a uri step must meet.'
         type: [boolean, string, 'null']
       no_log:
         description: 'Whether to discard the output of a command or uri step instead of recording it in the journal.'

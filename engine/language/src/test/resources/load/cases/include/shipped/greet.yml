@@ -2,4 +2,4 @@ hosts: etcd
 inputs:
   greeting: string
 steps:
-  - say: ${{ inputs.greeting }} ${{ vars.zone }}
+  - say: "{{ inputs.greeting }} {{ zone }}"

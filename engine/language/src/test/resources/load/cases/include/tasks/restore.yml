@@ -4,7 +4,7 @@ inputs:
 steps:
   - id: restored
     restore:
-      snapshot: ${{ inputs.snapshot }}
-      bump: ${{ inputs.bump }}
+      snapshot: "{{ inputs.snapshot }}"
+      bump: "{{ inputs.bump }}"
 outputs:
-  folder: ${{ steps.restored.folder }}
+  folder: "{{ steps.restored.folder }}"

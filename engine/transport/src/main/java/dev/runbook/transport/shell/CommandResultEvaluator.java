@@ -5,7 +5,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.RunTimeExpression;
-import dev.runbook.formats.cel.RunTimeEvaluator;
+import dev.runbook.formats.jinja.RunTimeEvaluator;
 import dev.runbook.transport.shell.result.ActionResultParser;
 import dev.runbook.transport.shell.result.CommandResultParser;
 import dev.runbook.transport.shell.wire.RemoteShellSession;

@@ -4,6 +4,6 @@ inputs:
   to: {type: string, required: true}
 steps:
   - backup-pki:
-      to: "sftp://backup.example${{ inputs.to }}"
+      to: "sftp://backup.example{{ inputs.to }}"
       encrypt_to: [age1qyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqs3290gq]
   - restore-pki: {from: /none}

@@ -7,7 +7,7 @@ steps:
   - verify:
       metrics:
         - db_in_use < 0.8 * quota
-        - condition: fsync_p99 < duration("${{ inputs.slowest }}")
+        - condition: fsync_p99 < duration("{{ inputs.slowest }}")
           warn: true
         - leader_changes < 5
         - alarms == 0

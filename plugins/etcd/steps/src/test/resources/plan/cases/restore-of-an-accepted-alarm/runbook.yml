@@ -4,8 +4,8 @@ hosts: etcd
 inputs:
   snapshot: {type: path, required: true}
 steps:
-  - preflight: {snapshot: "${{ inputs.snapshot }}", allow: [snapshot-has-alarms]}
-  - restore: {snapshot: "${{ inputs.snapshot }}"}
+  - preflight: {snapshot: "{{ inputs.snapshot }}", allow: [snapshot-has-alarms]}
+  - restore: {snapshot: "{{ inputs.snapshot }}"}
   - stop-etcd:
   - switch-data:
   - start-etcd:

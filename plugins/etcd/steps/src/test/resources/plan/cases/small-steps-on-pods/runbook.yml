@@ -6,12 +6,12 @@ steps:
   - preflight:
   - id: kept
     snapshot: {via: node}
-  - restore: {snapshot: "${{ inputs.snapshot }}", bump: none}
-  - command: {argv: [echo, "${{ steps.kept.path }}"], read_only: true}
+  - restore: {snapshot: "{{ inputs.snapshot }}", bump: none}
+  - command: {argv: [echo, "{{ steps.kept.path }}"], read_only: true}
     run_once: true
   - name: Run on no host
     command: {argv: [reboot], irreversible: true}
-    when: ${{ inputs.snapshot == "" }}
+    when: '{{ inputs.snapshot == "" }}'
   - verify: {present: [/registry/namespaces/default], absent: [/registry/namespaces/gone], api_server: true}
   - stop-etcd:
     timeout: 30s

@@ -13,7 +13,7 @@ steps:
   - wait-for: {url: "https://10.0.0.1:6443/readyz"}
   - wait-for: {path: /run/ready, state: absent}
     timeout: 5s
-  - restore: {snapshot: "${{ inputs.snapshot }}", bump: "1000"}
+  - restore: {snapshot: "{{ inputs.snapshot }}", bump: "1000"}
   - stop-etcd:
   - switch-data: {strategy: repoint}
   - start-etcd:

@@ -1,4 +1,4 @@
-description: ${{ inputs.a }}
+description: "{{ inputs.a }}"
 hosts: etcd
 inputs:
   a: {default: x}

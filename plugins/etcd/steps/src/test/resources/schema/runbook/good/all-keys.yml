@@ -9,10 +9,10 @@ steps:
   - name: One
     id: one
     hosts: etcd
-    when: host.name != "cp2"
+    when: inventory_hostname != "cp2"
     timeout: 1h30m
     run_once: true
     tags: [a, b]
     on_failure: stop
     allow: [{rule: even-members, reason: Two for now.}]
-    restore: ${{ inputs.snapshot }}
+    restore: "{{ inputs.snapshot }}"

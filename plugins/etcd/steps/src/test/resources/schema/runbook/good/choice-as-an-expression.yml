@@ -2,4 +2,4 @@ hosts: etcd
 inputs:
   s: {type: string, choices: [rename, repoint]}
 steps:
-  - switch-data: {strategy: "${{ inputs.s }}"}
+  - switch-data: {strategy: "{{ inputs.s }}"}

@@ -4,4 +4,4 @@ inputs:
   b: bool
   c: int
 steps:
-  - restore: {snapshot: "${{ inputs.a }}", skip_hash_check: "${{ inputs.b }}", bump: "${{ inputs.c }}"}
+  - restore: {snapshot: "{{ inputs.a }}", skip_hash_check: "{{ inputs.b }}", bump: "{{ inputs.c }}"}

@@ -1,4 +1,4 @@
-hosts: ["${{ inputs.a }}", "!cp1"]
+hosts: ["{{ inputs.a }}", "!cp1"]
 inputs: {a: {default: etcd}}
 steps:
   - commit:

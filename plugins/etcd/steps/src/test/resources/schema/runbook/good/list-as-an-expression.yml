@@ -2,4 +2,4 @@ hosts: etcd
 inputs:
   allow: {type: list, default: []}
 steps:
-  - preflight: {allow: "${{ inputs.allow }}"}
+  - preflight: {allow: "{{ inputs.allow }}"}

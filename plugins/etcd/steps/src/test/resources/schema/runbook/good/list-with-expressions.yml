@@ -1,3 +1,3 @@
 hosts: etcd
 steps:
-  - command: {argv: [echo, "${{ host.name }}", 1, 2.5], read_only: true}
+  - command: {argv: [echo, "{{ inventory_hostname }}", 1, 2.5], read_only: true}

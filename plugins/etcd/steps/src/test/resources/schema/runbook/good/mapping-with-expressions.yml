@@ -1,3 +1,3 @@
 hosts: etcd
 steps:
-  - patch-manifest: {flags: {name: "${{ host.name }}-x"}}
+  - patch-manifest: {flags: {name: "{{ inventory_hostname }}-x"}}

@@ -1,4 +1,4 @@
-name: Restore ${{ inputs.a }}
+name: Restore {{ inputs.a }}
 hosts: etcd
 inputs:
   a: {default: x}

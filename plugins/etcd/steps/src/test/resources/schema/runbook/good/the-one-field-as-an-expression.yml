@@ -2,4 +2,4 @@ hosts: etcd
 inputs:
   a: path
 steps:
-  - restore: ${{ inputs.a }}
+  - restore: "{{ inputs.a }}"

@@ -3,4 +3,4 @@ inputs:
   t: {type: duration, default: 5m}
 steps:
   - commit:
-    timeout: ${{ inputs.t }}
+    timeout: "{{ inputs.t }}"

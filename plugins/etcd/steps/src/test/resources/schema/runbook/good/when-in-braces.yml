@@ -3,4 +3,4 @@ inputs:
   a: {type: int, default: 1}
 steps:
   - commit:
-    when: ${{ inputs.a == 1 }}
+    when: "{{ inputs.a == 1 }}"

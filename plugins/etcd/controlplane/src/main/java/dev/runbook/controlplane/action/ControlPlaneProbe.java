@@ -490,7 +490,7 @@ public sealed interface ControlPlaneProbe extends PluginProbe {
     /**
      * A limit on a member's metrics.
      *
-     * @param condition a CEL expression over the metric names defined in {@code etcd.metrics}
+     * @param condition a Jinja expression over the metric names defined in {@code etcd.metrics}
      * @param warn whether exceeding the limit is only a warning
      */
     record MetricThreshold(String condition, boolean warn) {

@@ -235,7 +235,7 @@ public final class ControlPlaneLintRules implements LintRuleSet {
             "Member IDs are hashes of the peer URLs and the cluster token. If a token is reused, a member from an"
                     + " earlier restore has a valid ID, joins the cluster and passes every health check, but serves"
                     + " different data. Only a comparison of the members' KV hashes reveals this inconsistency. Use"
-                    + " `${{ steps.<id>.token }}` from the `restore` step, which is unique for each run.");
+                    + " `{{ steps.<id>.token }}` from the `restore` step, which is unique for each run.");
     public static final RunbookLintRule UNKNOWN_OWNER = new RunbookLintRule(
             "RB303",
             "unknown-owner",

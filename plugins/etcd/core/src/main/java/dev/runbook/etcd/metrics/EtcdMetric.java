@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * An etcd metric that a CEL condition can refer to by its lowercase name. Counters reset to 0 when the member starts.
+ * An etcd metric that a Jinja condition can refer to by its lowercase name. Counters reset to 0 when the member starts.
  */
 public enum EtcdMetric {
     DB_SIZE(
@@ -61,7 +61,7 @@ public enum EtcdMetric {
 
     private static final double QUANTILE = 0.99;
 
-    /** The unit of a metric, which determines the metric's type in CEL conditions. */
+    /** The unit of a metric, which determines the metric's type in Jinja conditions. */
     private enum MetricUnit {
         BYTES,
         TIME,
@@ -97,7 +97,7 @@ public enum EtcdMetric {
     }
 
     /**
-     * Returns a sample value for each metric, by name, for type-checking CEL conditions. Sizes are Doubles, times are
+     * Returns a sample value for each metric, by name, for type-checking Jinja conditions. Sizes are Doubles, times are
      * Durations and counts are Longs.
      */
     public static Map<String, Object> createSampleValues() {

@@ -46,7 +46,7 @@ class BrokenRunbooksTest {
     @Test
     void detectsMissingVerificationBeforeCommit() throws IOException {
         assertViolationFound(
-                VERIFY_STEP + "    verify:\n      etcd: true\n      version: ${{ inputs.version }}\n",
+                VERIFY_STEP + "    verify:\n      etcd: true\n      version: '{{ inputs.version }}'\n",
                 "",
                 "corrupted etcd data that no step has verified");
     }

@@ -47,7 +47,7 @@ class MemberRunbooksTest {
      */
     @Test
     void detectsMemberStartedBeforeItIsAdded() throws Exception {
-        var start = "  - name: Start the member\n    hosts: ${{ inputs.member }}\n    start-etcd:\n";
+        var start = "  - name: Start the member\n    hosts: '{{ inputs.member }}'\n    start-etcd:\n";
         var add = "  # A learner has no vote";
         var plans = new SamplePlans(directory, MemberJoinScenario.LOST.applyToClusterFacts("etcd3", external()));
         var runbook = plans.copyBundled("rejoin.yml");

@@ -27,14 +27,14 @@ class SerialRunbooksTest {
     private static final String PATCH = """
         - serial: 1
           block:
-            - command: {argv: [drain, "${{ host.name }}"], undo: [uncordon, "${{ host.name }}"]}
+            - command: {argv: [drain, "{{ inventory_hostname }}"], undo: [uncordon, "{{ inventory_hostname }}"]}
               delegate_to: cp1
             - copy: {dest: /etc/kubernetes/patched, content: patched}
             - name: Patch
               command: {argv: [patch], undo: [unpatch]}
             - reboot:
             - verify: {etcd: true, api_server: true}
-            - command: {argv: [uncordon, "${{ host.name }}"], undo: [cordon, "${{ host.name }}"]}
+            - command: {argv: [uncordon, "{{ inventory_hostname }}"], undo: [cordon, "{{ inventory_hostname }}"]}
               delegate_to: cp1
             - checkpoint:
         """;

@@ -26,7 +26,7 @@ import dev.runbook.controlplane.model.ExpectedMemberState;
 import dev.runbook.controlplane.model.HashAtRevision;
 import dev.runbook.etcd.config.startup.EtcdVersion;
 import dev.runbook.etcd.metrics.EtcdMetric;
-import dev.runbook.formats.cel.CelCondition;
+import dev.runbook.formats.jinja.JinjaCondition;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.ControlPlaneStep;
@@ -49,14 +49,14 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
     }
 
     public record Limit(
-            @Doc("A CEL condition, such as fsync_p99 < duration(\"25ms\").")
+            @Doc("A Jinja condition, such as fsync_p99 < duration(\"25ms\").")
             String condition,
 
             @Doc("Report a warning instead of an error if a member exceeds the limit.") @Default("false")
             boolean warn) {
-        /** Rejects an invalid CEL condition, so that the error appears when the runbook is loaded. */
+        /** Rejects an invalid Jinja condition, so that the error appears when the runbook is loaded. */
         public Limit {
-            CelCondition.compileExpression(condition, EtcdMetric.createSampleValues());
+            JinjaCondition.parse(condition, EtcdMetric.createSampleValues());
         }
     }
 
@@ -97,7 +97,7 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
 
             @Doc("Keys that must not exist in etcd.") List<String> absent,
 
-            @Doc("Limits for the metrics of each member, written as CEL conditions. The available variables are"
+            @Doc("Limits for the metrics of each member, written as Jinja conditions. The available variables are"
                     + " db_size, db_in_use and quota (bytes); fsync_p99, commit_p99 and peer_rtt_p99 (durations);"
                     + " and leader_changes, slow_applies, proposals_failed, proposals_pending and alarms"
                     + " (integers).")

@@ -1,6 +1,5 @@
 package dev.runbook.steps.maintenance;
 
-import dev.cel.runtime.CelEvaluationException;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.Problem;
@@ -13,7 +12,8 @@ import dev.runbook.controlplane.action.MembershipAction.EtcdctlConnection;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.etcd.metrics.EtcdMetric;
-import dev.runbook.formats.cel.CelCondition;
+import dev.runbook.formats.jinja.JinjaCondition;
+import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.steps.rolling.MemberOperationPlanner;
 import dev.runbook.steps.rolling.RollingRestart;
 import dev.runbook.steps.shared.ActionListBuilder;
@@ -44,9 +44,9 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
     private static final Duration RECOVERY = Duration.ofSeconds(30);
 
     public record Parameters(
-            @Doc("CEL condition that selects the members to defragment. It can use db_size, db_in_use and quota,"
+            @Doc("Jinja condition that selects the members to defragment. It can use db_size, db_in_use and quota,"
                     + " which are measured in bytes at planning time.")
-            @Default("db_size > 0.5 * quota && db_in_use < 0.6 * db_size")
+            @Default("db_size > 0.5 * quota and db_in_use < 0.6 * db_size")
             String rule,
 
             @Doc("Whether an earlier step compacts the history. If true, the `rule` condition is evaluated with"
@@ -89,8 +89,8 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
                 StepExecutionRole.ROLLING);
     }
 
-    private static CelCondition parseDefragmentationRule(String rule) {
-        return CelCondition.compileExpression(rule, buildRuleVariables(1, 1, 1));
+    private static JinjaCondition parseDefragmentationRule(String rule) {
+        return JinjaCondition.parse(rule, buildRuleVariables(1, 1, 1));
     }
 
     private static Map<String, Object> buildRuleVariables(long size, long inUse, double quota) {
@@ -112,7 +112,7 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
                         serving,
                         matchesDefragmentationRule(parameters, serving),
                         isLastToDefragment(parameters, serving));
-            } catch (CelEvaluationException e) {
+            } catch (JinjaException e) {
                 return context.createPlanningFailure(
                         "bad-rule",
                         "cannot evaluate the defragmentation rule (" + describeDatabaseSizes(serving) + "): "
@@ -223,8 +223,7 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
                 + EtcdMetric.formatValueWithUnit(serving.quotaBytes());
     }
 
-    private static boolean matchesDefragmentationRule(Parameters parameters, MemberOperationPlanner serving)
-            throws CelEvaluationException {
+    private static boolean matchesDefragmentationRule(Parameters parameters, MemberOperationPlanner serving) {
         var database = getDatabaseSizes(serving);
         return parseDefragmentationRule(parameters.rule())
                 .evaluate(buildRuleVariables(
@@ -232,8 +231,7 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
     }
 
     /** Returns whether this etcd member is the last to be defragmented. The leader always comes last. */
-    private static boolean isLastToDefragment(Parameters parameters, MemberOperationPlanner serving)
-            throws CelEvaluationException {
+    private static boolean isLastToDefragment(Parameters parameters, MemberOperationPlanner serving) {
         var context = serving.context();
         var later = context.streamTargetHostFacts()
                 .filter(serving.cluster().serving()::containsValue)

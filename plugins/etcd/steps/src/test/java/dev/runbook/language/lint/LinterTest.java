@@ -27,7 +27,7 @@ class LinterTest {
         steps:
           - preflight:
           - snapshot: {if_possible: true}
-          - restore: ${{ inputs.snapshot }}
+          - restore: '{{ inputs.snapshot }}'
           - stop-apiserver:
             hosts: kube_control_plane
           - stop-etcd:
@@ -68,7 +68,7 @@ class LinterTest {
     void reportsMemberExcludedByCondition() throws IOException {
         var text = RESTORE.replace("  - switch-data:\n", """
               - switch-data:
-                when: host.name != "cp3"
+                when: inventory_hostname != "cp3"
             """);
         assertThat(lint(text))
                 .containsExactly("RB201 the \"switch-data\" step does not run on cp3, where an etcd member is running");
@@ -76,8 +76,8 @@ class LinterTest {
 
     @Test
     void assumesWhenClauseIsTrueIfItDependsOnStepOutputs() throws IOException {
-        assertThat(lint(RESTORE.replace("  - restore: ${{ inputs.snapshot }}\n", """
-              - restore: ${{ inputs.snapshot }}
+        assertThat(lint(RESTORE.replace("  - restore: '{{ inputs.snapshot }}'\n", """
+              - restore: '{{ inputs.snapshot }}'
                 id: restored
             """)
                         .replace("  - switch-data:\n", """
@@ -91,7 +91,7 @@ class LinterTest {
     void usesDefaultInputValuesToEvaluateWhenClause() throws IOException {
         assertThat(lint(RESTORE.replace("  - commit:\n", "  - commit:\n    when: inputs.careful\n")))
                 .isEmpty();
-        assertThat(lint(RESTORE.replace("  - commit:\n", "  - commit:\n    when: \"!inputs.careful\"\n")))
+        assertThat(lint(RESTORE.replace("  - commit:\n", "  - commit:\n    when: \"not inputs.careful\"\n")))
                 .containsExactly(
                         "RB107 start-apiserver runs after the etcd data directories are replaced, but the runbook has"
                                 + " no commit step");
@@ -184,7 +184,7 @@ class LinterTest {
               pki: {type: bool, default: false}
             steps:
               - snapshot: {to: backup.db}
-                when: host.name == "cp9"
+                when: inventory_hostname == "cp9"
               - fetch: {src: /etc/ca.crt, dest: ca}
                 when: inputs.pki
               - fetch: {src: /etc/ca.crt, dest: ca}
@@ -197,7 +197,7 @@ class LinterTest {
                 hosts: spare:!cp1
                 allow: [{rule: RB205, reason: the spare hosts are not there yet}]
               - stop-apiserver:
-                when: '"kube_control_plane" in host.groups'
+                when: '"kube_control_plane" in group_names'
                 allow: [{rule: RB114, reason: needed where there are such hosts}]
             """))
                 .containsExactly(

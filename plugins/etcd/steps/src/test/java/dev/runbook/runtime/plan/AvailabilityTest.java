@@ -161,7 +161,7 @@ class AvailabilityTest {
     void allowsChangeThatTargetsOnlyTheStoppedMember() throws IOException {
         var plan = plan(
                 FactEdits.editHost(SampleFacts.stacked(), "cp3", FactEdits.withUnreachableMember()),
-                PATCH_ETCD + "  when: host.name == 'cp3'");
+                PATCH_ETCD + "  when: inventory_hostname == 'cp3'");
 
         assertThat(actingHosts(plan)).containsExactly(List.of("cp3"));
     }
@@ -206,10 +206,10 @@ class AvailabilityTest {
     void allowsStoppingOnlyMinorityOfMembers() throws IOException {
         var stop = "- {service: {name: etcd, state: stopped}, hosts: etcd, when: \"%s\"}";
 
-        assertThat(expectSingleProblem(SampleFacts.external(), stop.formatted("host.name != 'etcd1'"))
+        assertThat(expectSingleProblem(SampleFacts.external(), stop.formatted("inventory_hostname != 'etcd1'"))
                         .code())
                 .isEqualTo("quorum-would-be-lost");
-        assertThat(actingHosts(plan(SampleFacts.external(), stop.formatted("host.name == 'etcd1'"))))
+        assertThat(actingHosts(plan(SampleFacts.external(), stop.formatted("inventory_hostname == 'etcd1'"))))
                 .containsExactly(List.of("etcd1"));
     }
 

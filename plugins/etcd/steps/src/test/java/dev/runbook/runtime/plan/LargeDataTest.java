@@ -73,7 +73,7 @@ class LargeDataTest {
     @Test
     void rejectsNegativeSizeLimitForSnapshot() throws IOException {
         var result =
-                new SamplePlans(directory, SampleFacts.stacked()).planSteps("- snapshot: {max_mb: '${{ 0 - 1 }}'}\n");
+                new SamplePlans(directory, SampleFacts.stacked()).planSteps("- snapshot: {max_mb: '{{ 0 - 1 }}'}\n");
 
         assertThat(result.toString()).contains("`max_mb` must not be negative");
     }
@@ -98,7 +98,7 @@ class LargeDataTest {
         var plans = new SamplePlans(directory, SampleFacts.external())
                 .withSnapshot(found -> FactEdits.copy(found, Map.of("size", SIZE)));
         var steps = """
-            - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
+            - {preflight: {snapshot: "{{ inputs.snapshot }}"}}
             - {hosts: etcd, verify: {hash_kv: %s}}
             """;
 
@@ -144,7 +144,7 @@ class LargeDataTest {
     @Test
     void extendsTimeoutForLoadingLargeDatabaseAfterEtcdRestart() throws IOException {
         var plan = plans("external").requirePlan("""
-            - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
+            - {preflight: {snapshot: "{{ inputs.snapshot }}"}}
             - {service: {name: etcd, state: restarted}}
             """);
 
@@ -157,7 +157,7 @@ class LargeDataTest {
     @Test
     void disablesSystemdStartTimeoutDuringRollingRestart() throws IOException {
         var plan = plans("external").requirePlan("""
-            - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
+            - {preflight: {snapshot: "{{ inputs.snapshot }}"}}
             - {hosts: etcd, restart-etcd: {}}
             - {hosts: etcd, restart-etcd: {}}
             """);

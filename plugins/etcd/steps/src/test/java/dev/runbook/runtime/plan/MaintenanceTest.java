@@ -5,7 +5,6 @@ import static dev.runbook.controlplane.facts.FactEdits.editAllHosts;
 import static dev.runbook.controlplane.facts.FactEdits.editHost;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cel.runtime.CelEvaluationException;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.WaitForProbeAction;
@@ -22,7 +21,7 @@ import dev.runbook.controlplane.step.FollowUpTasks;
 import dev.runbook.controlplane.step.SnapshotReader;
 import dev.runbook.etcd.metrics.EtcdMetric;
 import dev.runbook.etcd.objects.DatabaseSpaceUsage;
-import dev.runbook.formats.cel.CelCondition;
+import dev.runbook.formats.jinja.JinjaCondition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,7 +73,7 @@ class MaintenanceTest {
     }
 
     /** Returns whether databases of the given size pass every size check that precedes disarming the NOSPACE alarm. */
-    private static boolean wouldDisarmAlarm(Plan plan, double sizeMib, double quotaMib) throws CelEvaluationException {
+    private static boolean wouldDisarmAlarm(Plan plan, double sizeMib, double quotaMib) {
         for (var action : actions(plan, Action.class)) {
             if (action instanceof MaintenanceAction.DisarmNoSpaceAlarm) {
                 return true;
@@ -83,7 +82,7 @@ class MaintenanceTest {
                     && await.probe() instanceof ControlPlaneProbe.MetricThresholdProbe probe) {
                 for (var limit : probe.limits()) {
                     if (!limit.warn()
-                            && !CelCondition.compileExpression(limit.condition(), EtcdMetric.createSampleValues())
+                            && !JinjaCondition.parse(limit.condition(), EtcdMetric.createSampleValues())
                                     .evaluate(Map.of("db_size", sizeMib * MIB, "quota", quotaMib * MIB))) {
                         return false;
                     }

@@ -58,11 +58,11 @@ class PlanHintsTest {
     void exposesStepOutputToAllHostsExceptThoseSkippedByWhenClause() throws IOException {
         var steps = """
             - {id: saved, snapshot: {to: /backups/etcd.db}, %s}
-            - {command: {argv: [ls, "${{ steps.saved.path }}"], read_only: true}, hosts: cp3}
+            - {command: {argv: [ls, "{{ steps.saved.path }}"], read_only: true}, hosts: cp3}
             """;
 
         SamplePlans.requirePlan(planSteps(STACKED, steps.formatted("hosts: cp2")));
-        var skipped = planSteps(STACKED, steps.formatted("when: host.name == 'cp2'"));
+        var skipped = planSteps(STACKED, steps.formatted("when: inventory_hostname == 'cp2'"));
         assertThat(findProblem(skipped, "missing-value").summary())
                 .isEqualTo("steps.saved.path has no value on host cp3");
     }
@@ -72,24 +72,24 @@ class PlanHintsTest {
     void explainsMissingOutputOfStepSkippedOnAllHosts() throws IOException {
         var save = """
             - id: saved
-              when: host.name == "%s"
+              when: inventory_hostname == "%s"
               allow: [{rule: RB205, reason: may do nothing}]
               snapshot: {to: /backups/etcd.db}
-            - command: {argv: [ls, "${{ steps.saved.path }}"], read_only: true}%s\
+            - command: {argv: [ls, "{{ steps.saved.path }}"], read_only: true}%s\
             """;
         var advice = findProblem(planSteps(STACKED, save.formatted("cp9", "")), "missing-value");
         assertThat(advice.next())
                 .isEqualTo("the referenced step was skipped; change its \"hosts\" or \"when\" field, or use"
                         + " the same \"when\" condition for this step");
-        SamplePlans.requirePlan(planSteps(STACKED, save.formatted("cp2", "\n  when: host.name == \"cp2\"")));
-        SamplePlans.requirePlan(planSteps(STACKED, save.formatted("cp9", "\n  when: host.name == \"cp9\"")));
+        SamplePlans.requirePlan(planSteps(STACKED, save.formatted("cp2", "\n  when: inventory_hostname == \"cp2\"")));
+        SamplePlans.requirePlan(planSteps(STACKED, save.formatted("cp9", "\n  when: inventory_hostname == \"cp9\"")));
     }
 
     /** The step would normally run on cp1, but its "when" condition excludes that host. */
     @Test
     void runsSingleHostStepOnHostThatMatchesCondition() throws IOException {
         var plan = SamplePlans.requirePlan(
-                planSteps(STACKED, "- when: host.name == \"cp3\"\n  snapshot: {to: /backups/etcd.db}"));
+                planSteps(STACKED, "- when: inventory_hostname == \"cp3\"\n  snapshot: {to: /backups/etcd.db}"));
         assertThat(plan.steps().getFirst().actionsOn("cp3")).hasSize(1);
         assertThat(plan.steps().getFirst().actionsOn("cp1")).isEmpty();
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how serial blocks, delegation, checkpoints and reboots are planned. */
 class SerialPlanTest {
-    private static final String CHANGE = "command: {argv: [enable, \"${{ host.name }}\"], undo: [disable]}";
+    private static final String CHANGE = "command: {argv: [enable, \"{{ inventory_hostname }}\"], undo: [disable]}";
 
     @TempDir
     private Path directory;
@@ -41,7 +41,7 @@ class SerialPlanTest {
 
     @Test
     void takesTheBatchSizeFromAnExpression() throws IOException {
-        var plan = plan("- {serial: \"${{ size(groups.etcd) - 1 }}\", block: [{" + CHANGE + "}]}");
+        var plan = plan("- {serial: \"{{ groups.etcd | length - 1 }}\", block: [{" + CHANGE + "}]}");
 
         assertThat(plan.steps())
                 .extracting(step -> List.copyOf(step.hosts().keySet()))

@@ -47,7 +47,7 @@ class MetricLimitsTest {
         assertThat(loadProblems("""
                     - db_in_use < 0.8 * quota
                     - db_size < 6000000000
-                    - fsync_p99 < duration("25ms") && commit_p99 < duration("50ms")
+                    - fsync_p99 < duration("25ms") and commit_p99 < duration("50ms")
                     - {condition: leader_changes < 5, warn: true}
                     - alarms == 0
             """)).isEmpty();
@@ -59,12 +59,12 @@ class MetricLimitsTest {
         - 'db_in_use < qouta'                   | 5:24 | unknown variable "qouta"                | did you mean quota?
         - {warn: true, condition: alarm == 0}   | 5:35 | unknown variable "alarm"                | did you mean alarms?
         - load < 5                              | 5:11 | unknown variable "load"                 | valid names: alarms, commit_p99,
-        - fsync_p99 < 25                        | 5:21 | `<` cannot be applied to Duration and int | duration("25ms")
-        - fsync_p99 < duration("25")            | 5:11 | invalid duration format                 | duration("25ms")
-        - db_in_use < 2 * quota                 | 5:25 | `*` cannot be applied to int and double   | 2.0
+        - fsync_p99 < 25                        | 5:21 | `<` cannot be applied to a duration and an integer | duration("25ms")
+        - fsync_p99 < duration("25")            | 5:23 | invalid duration format                 | duration("25ms")
+        - alarms == 0 or fsync_p99 < 25         | 5:36 | `<` cannot be applied to a duration and an integer | duration("25ms")
         - alarms                                | 5:11 | the expression is not a comparison      | a < b
         - 1 < 2                                 | 5:11 | the expression always has the same result, because it does not use any of the available variables | valid names: alarms
-        - alarms ==                             | 5:20 | unexpected end of expression            | CEL
+        - alarms ==                             | 5:20 | metrics: expected an expression, not the end of the expression | Jinja
         """)
     void reportsInvalidConditionWithItsPosition(String limit, String position, String summary, String hint)
             throws IOException {

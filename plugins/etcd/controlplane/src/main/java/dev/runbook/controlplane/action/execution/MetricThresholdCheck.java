@@ -1,13 +1,13 @@
 package dev.runbook.controlplane.action.execution;
 
-import dev.cel.runtime.CelEvaluationException;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.etcd.metrics.EtcdMetric;
 import dev.runbook.etcd.metrics.PrometheusMetrics;
-import dev.runbook.formats.cel.CelCondition;
+import dev.runbook.formats.jinja.JinjaCondition;
+import dev.runbook.formats.jinja.JinjaException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,10 +19,10 @@ import java.util.stream.Collectors;
 /** Compares the metrics of an etcd member with configured thresholds. */
 record MetricThresholdCheck(MemberProbes.MemberConnector members) {
 
-    private record CompiledThreshold(ControlPlaneProbe.MetricThreshold limit, CelCondition condition) {
+    private record CompiledThreshold(ControlPlaneProbe.MetricThreshold limit, JinjaCondition condition) {
         static CompiledThreshold of(ControlPlaneProbe.MetricThreshold limit) {
             return new CompiledThreshold(
-                    limit, CelCondition.compileExpression(limit.condition(), EtcdMetric.createSampleValues()));
+                    limit, JinjaCondition.parse(limit.condition(), EtcdMetric.createSampleValues()));
         }
     }
 
@@ -81,10 +81,10 @@ record MetricThresholdCheck(MemberProbes.MemberConnector members) {
         return values;
     }
 
-    private static boolean isSatisfied(CelCondition condition, Map<String, Object> values) {
+    private static boolean isSatisfied(JinjaCondition condition, Map<String, Object> values) {
         try {
             return condition.evaluate(values);
-        } catch (CelEvaluationException undefined) {
+        } catch (JinjaException undefined) {
             // An evaluation error, such as division by a zero counter, counts as a violation of the metric threshold.
             return false;
         }

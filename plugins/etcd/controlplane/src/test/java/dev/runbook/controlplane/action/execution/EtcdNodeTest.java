@@ -210,11 +210,11 @@ class EtcdNodeTest {
                             .filter(metric -> metric.readFrom(page).isEmpty()))
                     .containsExactly(EtcdMetric.PEER_RTT_P99, EtcdMetric.ALARMS);
         }
-        var good = limitProbe("db_in_use < 0.8 * quota && fsync_p99 < duration('1m') && alarms == 0", false);
+        var good = limitProbe("db_in_use < 0.8 * quota and fsync_p99 < duration('1m') and alarms == 0", false);
         assertThat(node.evaluateProbe(good, TIMEOUT)).isEqualTo(new ProbeResult.ProbeSuccess());
 
-        assertThat(probeFailure(limitProbe("fsync_p99 < duration('1us')", false)))
-                .matches("condition `fsync_p99 < duration\\('1us'\\)` is not met: fsync_p99 is [\\d.]+ ms \\(the disk"
+        assertThat(probeFailure(limitProbe("fsync_p99 < duration('0ms')", false)))
+                .matches("condition `fsync_p99 < duration\\('0ms'\\)` is not met: fsync_p99 is [\\d.]+ ms \\(the disk"
                         + " is .*");
         assertThat(probeWarning(limitProbe("quota < 1.0", true))).contains("quota < 1.0` is not met: quota is 2 GiB");
         assertThat(probeWarning(limitProbe("peer_rtt_p99 < duration('1s')", false)))

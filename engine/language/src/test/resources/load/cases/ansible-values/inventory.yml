@@ -1,0 +1,1 @@
+all: {hosts: {cp1: {name: PATH}}}
