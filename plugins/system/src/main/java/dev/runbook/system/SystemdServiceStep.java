@@ -130,12 +130,12 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
         if (isKnownToBeInState(unit, state, context)) {
             return StepPlan.PlannedActions.noOp(unit + " is already in the desired state");
         }
-        if (state == DesiredState.STARTED
-                && inspected.filter(SystemdServiceStep::isRunningSteadily).isPresent()
-                && isBeforeFirstChange(context)) {
-            // The unit may stop between the plan and the run.
+        if (inspected.filter(found -> isSteadilyInState(found, state)).isPresent() && isBeforeFirstChange(context)) {
+            // The unit may start or stop between the plan and the run.
             return StepPlan.PlannedActions.of(List.of(new WaitForProbeAction(
-                    new Probe.SystemdUnitActiveProbe(unit),
+                    state == DesiredState.STARTED
+                            ? new Probe.SystemdUnitActiveProbe(unit)
+                            : new Probe.SystemdUnitInactiveProbe(unit),
                     context.timeoutOrDefault(Duration.ofSeconds(10)),
                     ActionExecutionPhase.FORWARD)));
         }
@@ -179,14 +179,20 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
     }
 
     /** A unit that systemd has restarted may be in a crash loop, which only the host can tell. */
-    private static boolean isRunningSteadily(InspectedUnit unit) {
-        return unit.property("ActiveState").equals("active")
-                && unit.property("NRestarts").equals("0");
+    private static boolean isSteadilyInState(InspectedUnit unit, DesiredState state) {
+        var active = unit.property("ActiveState");
+        return switch (state) {
+            case STARTED ->
+                active.equals("active") && unit.property("NRestarts").equals("0");
+            case STOPPED -> active.equals("inactive") || active.equals("failed");
+            case RESTARTED, RELOADED -> false;
+        };
     }
 
     private static boolean hasEnablement(InspectedUnit unit, boolean enabled) {
-        return List.of("static", "generated", enabled ? "enabled" : "disabled")
-                .contains(unit.property("UnitFileState"));
+        var state = unit.property("UnitFileState");
+        return List.of("static", "generated").contains(state)
+                || (enabled ? List.of("enabled") : List.of("disabled", "masked")).contains(state);
     }
 
     /** Considers all hosts, because a service can exit when a server on another host restarts. */

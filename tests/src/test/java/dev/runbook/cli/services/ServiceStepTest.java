@@ -102,6 +102,27 @@ class ServiceStepTest {
     }
 
     @Test
+    void convergedUnitsHaveNoPendingChanges() throws Exception {
+        host.installUnit("app.service", APP + "[Install]\nWantedBy=app.target");
+        host.installUnit("app-idle.service", APP + "[Install]\nWantedBy=app.target");
+        host.installUnit("app-failed.service", "[Service]\nType=oneshot\nExecStart=/bin/false");
+        host.exec("systemctl enable app; systemctl start app-failed || :; systemctl mask app-masked");
+        var steps = """
+            - service: {name: app-idle, state: stopped, enabled: false}
+            - service: {name: app-failed, state: stopped}
+            - service: {name: app-masked, state: stopped, enabled: false}
+            - service: {name: app, state: started, enabled: true}
+            """;
+
+        var converged = host.apply(steps);
+        assertThat(converged.ending()).as(converged.details()).isEqualTo(Ending.SUCCEEDED);
+        assertThat(converged.hasChanges()).isFalse();
+
+        host.exec("systemctl start app-idle");
+        assertThat(host.apply(steps).hasChanges()).isTrue();
+    }
+
+    @Test
     void rollbackReloadsUnitFilesAfterItRestoresThem() throws Exception {
         rollBack(NEW_DROP_IN + "- service: {daemon_reload: true}\n");
 

@@ -45,7 +45,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
     }
 
     /** The end of a run. {@code details} contains the problems of a refused plan, or the outcomes and rollback notes. */
-    record Result(Ending ending, String details, long plannedActions) {}
+    record Result(Ending ending, String details, long plannedActions, boolean hasChanges) {}
 
     String exec(String script) {
         return node.exec(script).requireSuccess(script).strip();
@@ -108,7 +108,8 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
             return new Result(
                     Ending.REFUSED,
                     problems.stream().map(Problem::summary).toList().toString(),
-                    0);
+                    0,
+                    false);
         }
         if (!(planned instanceof PlanResult.PreparedPlan plan)) {
             throw new AssertionError("the runbook is invalid: " + planned);
@@ -135,7 +136,11 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
                     .flatMap(step -> step.actionsByHost().values().stream())
                     .mapToLong(List::size)
                     .sum();
-            return new Result(toEnding(outcome), String.join("", details) + outcome, actions);
+            return new Result(
+                    toEnding(outcome),
+                    String.join("", details) + outcome,
+                    actions,
+                    plan.plan().hasChanges());
         }
     }
 
