@@ -7,6 +7,7 @@ import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FileStepType;
+import dev.runbook.api.step.OctalMode;
 import dev.runbook.system.LineInFileStep.State;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,7 @@ public final class BlockInFileStep extends FileStepType<BlockInFileStep.Paramete
 
             @Doc(PathSteps.CREATE_DOC) @Default("false") boolean create,
 
-            @Doc(PathSteps.FILE_MODE_DOC) Optional<String> mode,
+            @Doc(PathSteps.FILE_MODE_DOC) @OctalMode Optional<String> mode,
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
             @Doc(PathSteps.GROUP_DOC) Optional<String> group,
             @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,

@@ -8,6 +8,7 @@ import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FileStepType;
+import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
@@ -42,6 +43,7 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             @Doc("Mode, in octal or symbolic as in `u=rwX,go=rX`. By default, an existing path keeps its mode. The"
                     + " mode of a new path follows from the host's umask or the default ACL of its directory, and"
                     + " is usually 0755 for a directory and 0644 for a file.")
+            @OctalMode
             Optional<String> mode,
 
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,

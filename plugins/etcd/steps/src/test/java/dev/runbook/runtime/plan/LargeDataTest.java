@@ -74,7 +74,7 @@ class LargeDataTest {
     @Test
     void rejectsNegativeSizeLimitForSnapshot() throws IOException {
         var result =
-                new SamplePlans(directory, SampleFacts.stacked()).planSteps("- snapshot: {max_mb: '${{ 0 - 1 }}'}\n");
+                new SamplePlans(directory, SampleFacts.stacked()).planSteps("- snapshot: {max_mb: '{{ 0 - 1 }}'}\n");
 
         assertThat(result.toString()).contains("`max_mb` must not be negative");
     }
@@ -99,7 +99,7 @@ class LargeDataTest {
         var plans = new SamplePlans(directory, SampleFacts.external())
                 .withSnapshot(found -> FactEdits.copy(found, Map.of("size", SIZE)));
         var steps = """
-            - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
+            - {preflight: {snapshot: "{{ inputs.snapshot }}"}}
             - {hosts: etcd, verify: {hash_kv: %s}}
             """;
 
@@ -145,7 +145,7 @@ class LargeDataTest {
     @Test
     void extendsTimeoutForLoadingLargeDatabaseAfterEtcdRestart() throws IOException {
         var plan = plans("external").requirePlan("""
-            - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
+            - {preflight: {snapshot: "{{ inputs.snapshot }}"}}
             - {service: {name: etcd, state: restarted}}
             """);
 
@@ -158,7 +158,7 @@ class LargeDataTest {
     @Test
     void disablesSystemdStartTimeoutDuringRollingRestart() throws IOException {
         var plan = plans("external").requirePlan("""
-            - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
+            - {preflight: {snapshot: "{{ inputs.snapshot }}"}}
             - {hosts: etcd, restart-etcd: {}}
             - {hosts: etcd, restart-etcd: {}}
             """);
