@@ -15,6 +15,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.runbook</groupId>
+      <artifactId>runbook-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
     </dependency>
@@ -41,11 +45,6 @@
         </property>
       </activation>
       <dependencies>
-        <dependency>
-          <groupId>dev.runbook</groupId>
-          <artifactId>runbook-api</artifactId>
-          <scope>test</scope>
-        </dependency>
         <dependency>
           <groupId>dev.runbook</groupId>
           <artifactId>runbook-api</artifactId>

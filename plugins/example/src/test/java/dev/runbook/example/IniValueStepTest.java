@@ -22,7 +22,7 @@ class IniValueStepTest {
     void editsPublicAndPrivateFiles() throws Exception {
         StepContract.forSteps("""
             - ini-value: {path: $DIR/app.ini, section: server, key: port, value: "81"}
-            - ini-value: {path: $DIR/db.ini, section: client, key: token, value: "${{ inputs.token }}"}
+            - ini-value: {path: $DIR/db.ini, section: client, key: token, value: "{{ inputs.token }}"}
             """)
                 .withFile("app.ini", "[server]\nport = 80\n")
                 .withPrivateFile("db.ini", "[client]\npassword = correct-horse\n")

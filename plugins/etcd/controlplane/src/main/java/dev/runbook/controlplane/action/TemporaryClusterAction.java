@@ -132,7 +132,7 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
 
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback("the copy is deleted with the temporary directory");
+            return new RollbackStrategy.NoOpRollback();
         }
     }
 

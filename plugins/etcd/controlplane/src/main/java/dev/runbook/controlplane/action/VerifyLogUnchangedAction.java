@@ -1,6 +1,5 @@
 package dev.runbook.controlplane.action;
 
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import java.time.Duration;
@@ -35,8 +34,5 @@ public record VerifyLogUnchangedAction(String directory, String segment, long te
         return false;
     }
 
-    @Override
-    public RollbackStrategy rollbackStrategy() {
-        return new RollbackStrategy.NoOpRollback("the log is only read");
-    }
+
 }

@@ -3,6 +3,7 @@ package dev.runbook.controlplane.action;
 import dev.runbook.api.model.StoredName;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Compares a replayed snapshot on the controller with the prediction. The file gets its final name only if it matches,

@@ -48,7 +48,12 @@ public record LoggedChange(
      */
     public boolean isRoutine(LogClock clock) {
         return key.equals("compact_rev_key")
-                || (clock.isKubernetesKey(key) && ROUTINE_RESOURCES.contains(object().resource()));
+                || (clock.isKubernetesKey(key) && isRoutineObject(key));
+    }
+
+    /** Returns whether the etcd key of a Kubernetes object belongs to a Lease or an Event. */
+    public static boolean isRoutineObject(String key) {
+        return ROUTINE_RESOURCES.contains(RegistryKey.of(key).resource());
     }
 
     /** Describes the change without its value. The text may contain control characters. */

@@ -3,7 +3,6 @@ package dev.runbook.steps.shared;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.catalog.Backup;
 import dev.runbook.backup.catalog.BackupContinuity;
-import dev.runbook.backup.catalog.BackupPart;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.etcd.copies.DataFingerprint;
 import dev.runbook.etcd.copies.DataRelation;
@@ -12,8 +11,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The backup from which a cluster would be restored.
@@ -41,20 +38,9 @@ public record LatestBackup(
      * @param store the URL or the absolute path of the store in which the backup was found
      */
     public static LatestBackup of(String store, Backup backup, List<String> keyOptions) {
-        var snapshot = backup.snapshot()
-                .flatMap(BackupPart::parsedManifest)
-                .map(BackupManifest::content)
-                .filter(BackupManifest.Snapshot.class::isInstance)
-                .map(BackupManifest.Snapshot.class::cast);
-        var urlAndOptions = store.split("(?=\\?)", 2);
-        var location = Stream.of(
-                        urlAndOptions[0].replaceAll("/+$", ""),
-                        backup.directory(),
-                        backup.name().baseName())
-                .filter(part -> !part.isEmpty())
-                .collect(Collectors.joining("/"));
+        var snapshot = backup.findSnapshotContent();
         return new LatestBackup(
-                urlAndOptions.length == 1 ? location : location + urlAndOptions[1],
+                backup.formatLocationIn(store),
                 backup.name().taken(),
                 snapshot.map(BackupManifest.Snapshot::fingerprint).orElse(DataFingerprint.ofRevision("", 0)),
                 Optional.empty(),
