@@ -314,6 +314,11 @@
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
+        <artifactId>runbook-playbooks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.runbook</groupId>
         <artifactId>runbook-transport</artifactId>
         <version>${project.version}</version>
       </dependency>

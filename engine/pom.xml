@@ -19,6 +19,7 @@
     <module>formats</module>
     <module>inventory</module>
     <module>language</module>
+    <module>playbooks</module>
     <module>transport</module>
     <module>runtime</module>
     <module>simulator</module>

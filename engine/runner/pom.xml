@@ -17,5 +17,9 @@
       <groupId>dev.runbook</groupId>
       <artifactId>runbook-reports</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.runbook</groupId>
+      <artifactId>runbook-playbooks</artifactId>
+    </dependency>
   </dependencies>
 </project>

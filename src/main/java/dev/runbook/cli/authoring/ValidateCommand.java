@@ -7,13 +7,13 @@ import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.language.RunbookLoader;
 import dev.runbook.language.RunbookLoader.ValidationResult;
 import dev.runbook.language.lint.Linter;
 import dev.runbook.reports.LintRuleDocGenerator;
 import dev.runbook.reports.json.CliJsonOutput;
 import dev.runbook.reports.json.JsonOutputMapper;
 import dev.runbook.reports.json.JsonOutputRecord;
+import dev.runbook.runner.RunbookValidator;
 import dev.runbook.runner.UsageException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -94,12 +94,9 @@ public final class ValidateCommand implements Callable<Integer> {
     }
 
     private ExitCode validateRunbookFile(ReportCollector reporting, Path runbook) {
-        var checked = new RunbookLoader(Catalog.installed())
-                .validateRunbook(options.targetOptions().buildRequest(runbook));
-        List<Problem> problems = new ArrayList<>(checked.problems());
-        checked.loaded()
-                .map(loaded -> new Linter(Catalog.installed()).lint(loaded).problems())
-                .ifPresent(problems::addAll);
+        var checked = new RunbookValidator(Catalog.installed())
+                .validate(options.targetOptions().buildRequest(runbook));
+        var problems = checked.problems();
         reporting.reportProblems(problems);
         int errors = (int) problems.stream().filter(Problem::isError).count();
         reporting.terminal().emitJson(toJsonLine(runbook, checked, errors, problems.size() - errors));

@@ -11,9 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -153,9 +151,7 @@ public final class RunbookTargetOptions {
                         Path.of("").toAbsolutePath(),
                         Path.of(System.getProperty("user.home")),
                         System.getProperty("user.name"))
-                .with(System.getenv().entrySet().stream()
-                        .filter(variable -> variable.getKey().startsWith("ANSIBLE_"))
-                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
+                .with(System.getenv())
                 .with(new AgeIdentityLocator())
                 .withShippedRunbooks(
                         ShippedFileLocator.runbookDirectory().toAbsolutePath().normalize());

@@ -50,6 +50,23 @@ public final class AnsibleSettings {
         SETTINGS.put("ssh_connection.ssh_executable", List.of("ansible_ssh_executable"));
     }
 
+    /** The settings that change the result of a playbook, with their environment variables. */
+    private static final Map<String, String> PLAYBOOK_SETTINGS = Map.ofEntries(
+            Map.entry("defaults.roles_path", "ANSIBLE_ROLES_PATH"),
+            Map.entry("defaults.collections_path", "ANSIBLE_COLLECTIONS_PATH"),
+            Map.entry("defaults.ansible_managed", "ANSIBLE_MANAGED"),
+            Map.entry("defaults.gathering", "ANSIBLE_GATHERING"),
+            Map.entry("defaults.hash_behaviour", "ANSIBLE_HASH_BEHAVIOUR"),
+            Map.entry("defaults.private_role_vars", "ANSIBLE_PRIVATE_ROLE_VARS"),
+            Map.entry("defaults.inject_facts_as_vars", "ANSIBLE_INJECT_FACT_VARS"),
+            Map.entry("defaults.precedence", "ANSIBLE_PRECEDENCE"),
+            Map.entry("defaults.playbook_vars_root", "ANSIBLE_PLAYBOOK_VARS_ROOT"),
+            Map.entry("defaults.executable", "ANSIBLE_EXECUTABLE"),
+            Map.entry("defaults.fact_caching", "ANSIBLE_CACHE_PLUGIN"),
+            Map.entry("defaults.vars_plugins_enabled", "ANSIBLE_VARS_ENABLED"),
+            Map.entry("tags.run", "ANSIBLE_RUN_TAGS"),
+            Map.entry("tags.skip", "ANSIBLE_SKIP_TAGS"));
+
     private final InvocationEnvironment environment;
     private final Optional<Path> file;
     private final Map<String, Scalar> found = new LinkedHashMap<>();
@@ -58,16 +75,32 @@ public final class AnsibleSettings {
         this.environment = environment;
         this.file = listConfigFileCandidates().filter(Files::isRegularFile).findFirst();
         file.ifPresent(path -> found.putAll(readConfigFile(path, problems)));
-        SETTINGS.keySet().forEach(setting -> {
-            var name = "ANSIBLE_" + setting.substring(setting.indexOf('.') + 1).toUpperCase(Locale.ROOT);
-            var value = environment.ansible().get(name);
-            if (value != null) {
-                var line = new LineIndexedText("$" + name, value.isEmpty() ? " " : value);
-                found.put(
-                        setting,
-                        line.createScalar(line.position(0, 0, Math.max(1, value.length())), value, ScalarKind.STRING));
-            }
-        });
+        Stream.concat(SETTINGS.keySet().stream(), PLAYBOOK_SETTINGS.keySet().stream())
+                .forEach(setting -> {
+                    var name = PLAYBOOK_SETTINGS.getOrDefault(
+                            setting,
+                            "ANSIBLE_"
+                                    + setting.substring(setting.indexOf('.') + 1)
+                                            .toUpperCase(Locale.ROOT));
+                    var value = environment.ansible().get(name);
+                    if (value != null) {
+                        var line = new LineIndexedText("$" + name, value.isEmpty() ? " " : value);
+                        found.put(
+                                setting,
+                                line.createScalar(
+                                        line.position(0, 0, Math.max(1, value.length())), value, ScalarKind.STRING));
+                    }
+                });
+    }
+
+    /**
+     * Returns the settings for playbooks that are set, by names such as {@code defaults.roles_path}. The position of a
+     * value from ansible.cfg names that file.
+     */
+    public static Map<String, Scalar> readPlaybookSettings(InvocationEnvironment environment) {
+        var settings = new AnsibleSettings(environment, _ -> {}).found;
+        settings.keySet().retainAll(PLAYBOOK_SETTINGS.keySet());
+        return settings;
     }
 
     /** Returns the vault password file. A relative path is resolved against the directory of ansible.cfg. */
@@ -186,7 +219,9 @@ public final class AnsibleSettings {
             if (line.strip().startsWith("[") && line.contains("]")) {
                 section =
                         line.substring(line.indexOf('[') + 1, line.indexOf(']')).strip();
-            } else if (parts.length == 2 && SETTINGS.containsKey(section + "." + parts[0])) {
+            } else if (parts.length == 2
+                    && (SETTINGS.containsKey(section + "." + parts[0])
+                            || PLAYBOOK_SETTINGS.containsKey(section + "." + parts[0]))) {
                 var value = parts[1].split("\\s;", 2)[0].strip();
                 if (!value.isEmpty()
                         && (!parts[0].endsWith("_args")

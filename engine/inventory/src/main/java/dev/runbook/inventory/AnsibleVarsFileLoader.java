@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -140,6 +141,30 @@ final class AnsibleVarsFileLoader {
                 document.root().ifPresent(root -> addVariablesFromDocument(age.read(root), vars));
             }
         }
+    }
+
+    /** Reads a YAML file. The values of a file that Ansible Vault has encrypted are replaced by placeholders. */
+    static Optional<YamlValue> readDocument(
+            Path path, String name, Optional<InventoryDecryptor> decryptor, Consumer<Problem> problems) {
+        var file = TextFile.read(path, name);
+        if (!(file instanceof TextFile.FileContents(var _, var content))) {
+            problems.accept(((TextFile.UnreadableFile) file).problem());
+            return Optional.empty();
+        }
+        if (!AnsibleVaultDecryptor.isEncrypted(content)) {
+            var document = YamlDocument.parse(name, content, YamlDialect.INVENTORY);
+            document.problems().forEach(problems);
+            return document.root();
+        }
+        var root = decryptor.flatMap(present -> present.decrypt(content, name)
+                .flatMap(plain ->
+                        YamlDocument.parse(name, plain, YamlDialect.INVENTORY).root())
+                .map(plain -> present.hidePlaintext(plain, createPlaceholder(new LineIndexedText(name, content)))));
+        if (root.isEmpty()) {
+            problems.accept(
+                    Problem.onCommandLine("vault-password", "cannot decrypt " + name, SecretResolver.DECRYPTION_HINT));
+        }
+        return root;
     }
 
     private void addVaultFile(String name, String content, Map<String, YamlValue> vars) {

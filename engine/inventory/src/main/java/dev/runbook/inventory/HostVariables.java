@@ -13,6 +13,7 @@ import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.formats.yaml.YamlValue.Sequence;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
@@ -97,10 +98,18 @@ public final class HostVariables {
     public Object lookUp(String name) {
         var value = values.get(name);
         if (value == null) {
-            value = overrides.apply(name).orElseGet(() -> load(name));
+            value = overrides
+                    .apply(name)
+                    .map(found -> found instanceof YamlValue written ? evaluate(written, List.of(name)) : found)
+                    .orElseGet(() -> load(name));
             values.put(name, value);
         }
         return value;
+    }
+
+    /** Evaluates the templates in a value with these variables. The result may be or contain an {@link Undefined}. */
+    public Object evaluate(YamlValue value) {
+        return evaluate(value, List.of(""));
     }
 
     private Object load(String name) {
@@ -129,9 +138,21 @@ public final class HostVariables {
             case "vars" ->
                 new LazyMap(host.vars().keySet(), key -> lookUp(key.toString()), key -> lookUp(key.toString()))
                         .withIncompleteKeys("the variables");
+            case InventoryOrigin.ENCRYPTED_FILES ->
+                evaluation.revealsSecrets()
+                        ? JinjaValue.Attributes.of(file -> JinjaValue.Attributes.of(key -> revealFromFile(file, key)))
+                        : handleMissingVariable(name);
             case "ansible_managed" -> "Ansible managed";
             default -> handleMissingVariable(name);
         };
+    }
+
+    private Object revealFromFile(Object file, Object key) {
+        return evaluation.inventory().hosts().stream()
+                .limit(1)
+                .flatMap(any -> any.origin().decryptFromFile(Path.of(file.toString()), key.toString()).stream())
+                .findFirst()
+                .orElseThrow(() -> createUnreadableError("cannot decrypt " + key + " in " + file));
     }
 
     private Object handleMissingVariable(String name) {
@@ -222,7 +243,9 @@ public final class HostVariables {
                     .decrypt(scalar)
                     .orElseThrow(() -> createUnreadableError("cannot decrypt " + formatPath(path))
                             .at(scalar.position()));
-            return evaluation.revealsSecrets() ? plain.get() : Secret.named(nameSecret(path), plain);
+            return evaluation.revealsSecrets()
+                    ? plain.get()
+                    : Secret.named(host.origin().findSecretName(scalar).orElseGet(() -> nameSecret(path)), plain);
         }
         if (scalar.text().isEmpty() || scalar.tag().isPresent()) {
             throw JinjaException.unsupported(scalar.describe()).at(scalar.position());

@@ -104,6 +104,14 @@ public final class InventoryLoader {
         return PASSWORD.matcher(variable).matches();
     }
 
+    /**
+     * Returns whether a path in a list of inventories names only variables. It stands for both directories {@code
+     * group_vars} and {@code host_vars}, such as those next to a playbook.
+     */
+    public static boolean isVariablesDirectory(Path path) {
+        return (path.endsWith("group_vars") || path.endsWith("host_vars")) && Files.isDirectory(path);
+    }
+
     /** Loads and merges inventory files, directories and host lists. Later inventories override earlier ones. */
     public Inventory load(List<Path> paths) {
         var draft = new UnresolvedInventory(InventoryExportHint.buildHint(paths, environment.workingDirectory()));
@@ -118,6 +126,11 @@ public final class InventoryLoader {
                 continue;
             }
             var absolute = environment.workingDirectory().resolve(path).normalize();
+            if (isVariablesDirectory(absolute)) {
+                varsFiles.add(new AnsibleVarsFileLoader(
+                        absolute.resolveSibling(""), path.resolveSibling(""), opaque, age, problems));
+                continue;
+            }
             if (Files.isDirectory(absolute)) {
                 for (var file : listInventoryFiles(absolute, path.toString(), settings.findIgnoredExtensions())) {
                     read(file, path.resolve(absolute.relativize(file)).toString(), draft, true);
@@ -285,7 +298,7 @@ public final class InventoryLoader {
         Map<String, YamlValue> vars = new LinkedHashMap<>(draft.getOrCreateGroup(InventoryGroup.ALL).vars);
         memberships.forEach(group -> vars.putAll(draft.getOrCreateGroup(group).vars));
         varsFiles.forEach(files -> vars.putAll(files.readGroupVariables(InventoryGroup.ALL)));
-        memberships.forEach(group -> varsFiles.forEach(files -> vars.putAll(files.readGroupVariables(group))));
+        varsFiles.forEach(files -> memberships.forEach(group -> vars.putAll(files.readGroupVariables(group))));
         vars.putAll(draft.getOrCreateHostVars(host));
         varsFiles.forEach(files -> vars.putAll(files.readHostVariables(host)));
         vars.putAll(overrides);

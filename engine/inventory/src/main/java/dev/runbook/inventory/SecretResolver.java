@@ -39,7 +39,7 @@ public record SecretResolver(Inventory inventory, Secrets inputs) {
                 .matcher(name)
                 .results()
                 .flatMap(match -> Stream.ofNullable(match.group(1)))
-                .filter(word -> !word.matches("hostvars|True|False|None|\\d.*"));
+                .filter(word -> !word.matches(InventoryOrigin.ENCRYPTED_FILES + "|hostvars|True|False|None|\\d.*"));
     }
 
     /** Returns the inputs and the named secrets. Secrets that lack an input are left out without a problem. */

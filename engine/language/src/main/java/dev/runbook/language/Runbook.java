@@ -46,4 +46,25 @@ public record Runbook(
         probes = List.copyOf(probes);
         finalSteps = List.copyOf(finalSteps);
     }
+
+    /** Returns whether the runbook is a playbook or includes a role, and has yet to be expanded. */
+    public boolean hasAnsibleContent() {
+        return steps.stream().anyMatch(step -> AnsibleContent.of(step).isPresent());
+    }
+
+    public Runbook withSteps(List<Step> others, List<Path> files) {
+        return new Runbook(
+                file,
+                name,
+                description,
+                strategy,
+                requiredHosts,
+                inputs,
+                suppressions,
+                others,
+                files,
+                probes,
+                finalSteps,
+                usesHostFacts);
+    }
 }

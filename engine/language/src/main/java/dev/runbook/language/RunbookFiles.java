@@ -1,12 +1,12 @@
 package dev.runbook.language;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.formats.yaml.YamlDialect;
 import dev.runbook.formats.yaml.YamlDocument;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
+import dev.runbook.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.inventory.source.TextFile;
@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,17 +30,12 @@ final class RunbookFiles {
     private static final String EXTENSION = ".yml";
     private static final Pattern SHIPPED_NAME = Pattern.compile("[a-z][a-z0-9-]*(/[a-z][a-z0-9-]*)?");
 
-    /** The names that Ansible reads in a directory of variables, which exclude hidden files and backups. */
-    private static final Pattern VARIABLES_ENTRY = Pattern.compile("[^.]*[^.~]|[^.].*\\.(ya?ml|json)");
-
-    private final Catalog catalog;
     private final InvocationEnvironment environment;
     private final Consumer<Problem> problems;
     private final Map<String, Optional<Mapping>> parsed = new HashMap<>();
     private final Set<Path> included = new LinkedHashSet<>();
 
-    RunbookFiles(Catalog catalog, InvocationEnvironment environment, Consumer<Problem> problems) {
-        this.catalog = catalog;
+    RunbookFiles(InvocationEnvironment environment, Consumer<Problem> problems) {
         this.environment = environment;
         this.problems = problems;
     }
@@ -49,61 +43,6 @@ final class RunbookFiles {
     /** Returns the absolute paths of the files that were included so far. */
     List<Path> includedFiles() {
         return List.copyOf(included);
-    }
-
-    /** Reads the files under {@code defaults_from}, which have the format of inventory variables. A later file wins. */
-    Map<String, YamlValue> readDefaults(RunbookFile file) {
-        var defaults = new LinkedHashMap<String, YamlValue>();
-        var keys = YamlMappingReader.withoutExpressions(file.root(), "a runbook", problems);
-        for (var reference : keys.readStrings("defaults_from")) {
-            if (!reference.text().matches("\\P{Cntrl}+")) {
-                keys.reportWrongType(reference, "\"defaults_from\" must be a path", "");
-                continue;
-            }
-            for (var name : listVariableFiles(Path.of(file.name()).resolveSibling(reference.text()))) {
-                addDefaults(name, reference, keys, defaults);
-            }
-        }
-        return defaults;
-    }
-
-    /** Expands a directory such as {@code defaults/main} in Ansible's order. Any other path stands for itself. */
-    private List<Path> listVariableFiles(Path name) {
-        var path = environment.workingDirectory().resolve(name);
-        var entries = path.toFile().list();
-        if (entries == null) {
-            return List.of(name);
-        }
-        return Stream.of(entries)
-                .filter(VARIABLES_ENTRY.asMatchPredicate())
-                .sorted()
-                .flatMap(entry -> listVariableFiles(name.resolve(entry)).stream())
-                .toList();
-    }
-
-    private void addDefaults(Path name, Scalar reference, YamlMappingReader keys, Map<String, YamlValue> defaults) {
-        var path = environment.workingDirectory().resolve(name);
-        included.add(path);
-        switch (TextFile.read(path, name.toString())) {
-            case TextFile.UnreadableFile(var problem) ->
-                problems.accept(Problem.at(
-                        reference.position(),
-                        problem.code(),
-                        problem.summary(),
-                        "check the path, which is relative to the directory of the runbook"));
-            case TextFile.FileContents(var _, var content) -> {
-                var document = YamlDocument.parse(name.toString(), content, YamlDialect.INVENTORY);
-                document.problems().forEach(problems);
-                document.root().ifPresent(root -> {
-                    if (root instanceof Mapping mapping) {
-                        mapping.entries().forEach(entry -> defaults.put(entry.name(), entry.value()));
-                    } else if (!(root instanceof Scalar scalar && scalar.isNull())) {
-                        keys.reportWrongType(
-                                root, "a file of defaults must be a mapping", "use the form `name: value`");
-                    }
-                });
-            }
-        }
     }
 
     /** Reads the runbook file that is given on the command line. Returns empty after reporting an error. */
@@ -197,7 +136,7 @@ final class RunbookFiles {
             Path file, List<RunbookFile> includedBy, Consumer<Problem> readProblems) {
         var name = file.toString();
         var path = environment.workingDirectory().resolve(file);
-        return parsed.computeIfAbsent(name, _ -> parseRunbookFile(path, name, readProblems))
+        return parsed.computeIfAbsent(name, _ -> parseRunbookFile(path, name, includedBy.isEmpty(), readProblems))
                 .map(root -> new RunbookFile(name, findRealPath(path), root, includedBy));
     }
 
@@ -210,7 +149,7 @@ final class RunbookFiles {
         }
     }
 
-    private Optional<Mapping> parseRunbookFile(Path path, String name, Consumer<Problem> readProblems) {
+    private Optional<Mapping> parseRunbookFile(Path path, String name, boolean isMain, Consumer<Problem> readProblems) {
         return switch (TextFile.read(path, name)) {
             case TextFile.UnreadableFile(var problem) -> {
                 readProblems.accept(problem);
@@ -218,10 +157,12 @@ final class RunbookFiles {
             }
             case TextFile.FileContents(var _, var content) -> {
                 var document = YamlDocument.parse(name, content, YamlDialect.RUNBOOK);
-                if (document.root().orElse(null) instanceof YamlValue.Sequence list
-                        && AnsiblePlaybookReviewer.isPlaybookOrTaskFile(list)) {
-                    new AnsiblePlaybookReviewer(catalog).review(list).forEach(problems);
-                    yield Optional.empty();
+                if (isMain
+                        && document.root().orElse(null) instanceof YamlValue.Sequence list
+                        && list.items().stream().anyMatch(RunbookFiles::isPlay)) {
+                    var file = YamlDocument.createStringScalar(name, name);
+                    yield Optional.of(new Mapping(
+                            file.position(), List.of(new MappingEntry(file.withText(AnsibleContent.PLAYBOOK), file))));
                 }
                 var former = document.root().flatMap(ExpressionErrors::findFormerSyntax);
                 former.ifPresentOrElse(problems, () -> document.problems().forEach(problems));
@@ -233,6 +174,11 @@ final class RunbookFiles {
                         : document.root().flatMap(this::checkStructure);
             }
         };
+    }
+
+    private static boolean isPlay(YamlValue item) {
+        return item instanceof Mapping play
+                && play.keys().stream().anyMatch(key -> key.equals("hosts") || key.endsWith(AnsibleContent.PLAYBOOK));
     }
 
     private Optional<Mapping> checkStructure(YamlValue root) {
@@ -247,8 +193,8 @@ final class RunbookFiles {
                 "runbook-structure",
                 isEmpty ? "the runbook is empty" : "a runbook must be a mapping, not " + root.describe(),
                 root instanceof YamlValue.Sequence
-                        ? "start the runbook with the keys \"name\", \"hosts\" and \"steps\". Unlike an Ansible"
-                                + " playbook, a runbook is not a list of plays"
+                        ? "a playbook needs \"hosts\" in each play. A runbook can use Ansible tasks through a role, with"
+                                + " `include_role`"
                         : "start the runbook with the keys \"name\", \"hosts\" and \"steps\""));
         return Optional.empty();
     }

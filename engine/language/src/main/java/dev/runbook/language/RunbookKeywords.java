@@ -40,7 +40,6 @@ public final class RunbookKeywords {
             "strategy",
             "inputs",
             "inputs_from",
-            "defaults_from",
             "serial",
             "vars",
             "environment",
@@ -53,6 +52,8 @@ public final class RunbookKeywords {
     public static final List<String> STEP_KEYS = withCommonKeys("id", "if_present");
     public static final List<String> BLOCK_KEYS = withCommonKeys("block", "serial", "environment");
     public static final List<String> INCLUDE_KEYS = withCommonKeys("include", "with", "id", "serial", "environment");
+    public static final List<String> ROLE_KEYS =
+            List.of(AnsibleContent.ROLE, "name", "hosts", "when", "tags", "vars", "loop");
     public static final List<String> META_KEYS = List.of("meta", "name", "hosts", "when", "tags");
     /** The step parameters that are written at the same YAML level as the step type, as in Ansible. */
     public static final List<String> PARAMETER_KEYS = List.of("environment", "retries", "delay", "until", "no_log");
@@ -103,7 +104,7 @@ public final class RunbookKeywords {
 
     /** Returns whether a key has a meaning of its own in a list of steps, and so cannot name a step type. */
     public static boolean isStepKeyword(String key) {
-        return Stream.of(STEP_KEYS, BLOCK_KEYS, INCLUDE_KEYS, PARAMETER_KEYS, META_KEYS, List.of("listen"))
+        return Stream.of(STEP_KEYS, BLOCK_KEYS, INCLUDE_KEYS, PARAMETER_KEYS, META_KEYS, ROLE_KEYS, List.of("listen"))
                 .anyMatch(keys -> keys.contains(key));
     }
 }

@@ -1,10 +1,12 @@
 package dev.runbook.language;
 
 import dev.runbook.api.step.RemoteFileResolver;
+import dev.runbook.inventory.InventoryLoader;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.inventory.source.SudoPasswordAvailability;
 import dev.runbook.inventory.vault.AnsibleVaultPasswordProvider;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,5 +99,18 @@ public record RunbookLoadRequest(
     public RunbookLoadRequest withUnreachableHosts(Optional<String> unreachable) {
         return new RunbookLoadRequest(
                 runbook, inventories, values, limit, tags, unreachable, environment, sudoPassword);
+    }
+
+    /** Returns a request whose inventories end with the {@code group_vars} and {@code host_vars} next to the runbook, if there are any. */
+    public RunbookLoadRequest withVariablesNextToRunbook() {
+        var all = new LinkedHashSet<>(inventories);
+        Stream.of("group_vars", "host_vars")
+                .map(runbook::resolveSibling)
+                .filter(path -> !inventories.isEmpty()
+                        && InventoryLoader.isVariablesDirectory(
+                                environment.workingDirectory().resolve(path)))
+                .limit(1)
+                .forEach(all::add);
+        return withInventories(List.copyOf(all));
     }
 }

@@ -170,7 +170,7 @@ public final class RunbookLoader {
         Set<Problem> found = new LinkedHashSet<>();
         var provided = new CommandLineValues(request.values(), request.environment(), found::add);
         Set<Problem> inventoryProblems = new LinkedHashSet<>();
-        var inventory = loadInventory(request, provided, inventoryProblems);
+        var inventory = loadInventory(request.withVariablesNextToRunbook(), provided, inventoryProblems);
         found.addAll(inventoryProblems);
         var limit = request.limit().flatMap(text -> new HostPatternParser(found::add).parseArgument(text));
         var read = new RunbookReader(catalog, request.environment(), provided, inventory, limit, found::add)
@@ -185,7 +185,7 @@ public final class RunbookLoader {
             if (!request.inventories().isEmpty() && isInventoryComplete(inventory, inventoryProblems)) {
                 checks.checkHosts(parsed, inventory, limit, request.tags());
             }
-            if (found.stream().noneMatch(Problem::isError)) {
+            if (found.stream().noneMatch(Problem::isError) && !parsed.runbook().hasAnsibleContent()) {
                 checks.checkTags(parsed.runbook(), request.tags());
             }
         });
@@ -203,7 +203,7 @@ public final class RunbookLoader {
                 .toList();
         return new LoadOutcome(
                 read.map(it -> new RunbookLoadResult.LoadedRunbook(
-                        it.runbook(), it.inventory(), it.inputs(), limit, request.tags(), unreachable, problems)),
+                        it.runbook(), inventory, it.inputs(), limit, request.tags(), unreachable, problems)),
                 problems);
     }
 

@@ -1,7 +1,6 @@
 package dev.runbook.language;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.source.InvocationEnvironment;
@@ -27,7 +26,7 @@ public record RunbookOutline(String name, String description, List<InputDeclarat
     /** Reads the valid parts of an outline and reports any problems. Returns empty if the file is not a runbook. */
     public static Optional<RunbookOutline> read(
             Path path, InvocationEnvironment environment, Consumer<Problem> problems) {
-        var files = new RunbookFiles(Catalog.installed(), environment, problems);
+        var files = new RunbookFiles(environment, problems);
         var binder = new StepParameterBinder(environment, problems);
         return files.readRunbook(path)
                 .map(file -> new RunbookOutline(

@@ -14,6 +14,7 @@ import dev.runbook.language.expression.VariableDefinition;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,27 +36,22 @@ record RunbookReader(
      * @param inputs the inputs that have a value
      * @param hosts the runbook's top-level host pattern
      * @param patterns the host patterns of all steps, including invalid steps
-     * @param inventory the inventory with the runbook's default variables
      */
     record ParsedRunbook(
-            Runbook runbook,
-            Map<String, Object> inputs,
-            Optional<HostPattern> hosts,
-            Set<HostPattern> patterns,
-            Inventory inventory) {}
+            Runbook runbook, Map<String, Object> inputs, Optional<HostPattern> hosts, Set<HostPattern> patterns) {}
 
     /**
      * Returns the parts of the runbook that could be parsed and reports any problems. Returns empty if the file is not
      * a runbook at all.
      */
     Optional<ParsedRunbook> read(Path path) {
-        var files = new RunbookFiles(catalog, environment, problems);
+        var files = new RunbookFiles(environment, problems);
         return files.readRunbook(path).map(file -> read(file, files, this::resolveInputs, Optional.empty()));
     }
 
     /** Parses a runbook a second time, with the same input values and with the results of its probes, if they have run. */
     Optional<ParsedRunbook> reparse(Path path, Map<String, Object> inputValues, Optional<ProbeResults> results) {
-        var files = new RunbookFiles(catalog, environment, problems);
+        var files = new RunbookFiles(environment, problems);
         return files.readRunbook(path).map(file -> read(file, files, _ -> inputValues, results));
     }
 
@@ -69,10 +65,26 @@ record RunbookReader(
             RunbookFiles files,
             Function<DeclaredInputs, Map<String, Object>> values,
             Optional<ProbeResults> probeResults) {
-        var defaults = files.readDefaults(file);
-        var inventory = defaults.isEmpty()
-                ? this.inventory
-                : this.inventory.withVariables((_, variables) -> defaults.forEach(variables::putIfAbsent));
+        var playbook = file.root()
+                .findMappingEntry(AnsibleContent.PLAYBOOK)
+                .filter(_ -> file.root().entries().size() == 1);
+        if (playbook.isPresent()) {
+            var step = AnsibleContent.createStep(0, playbook.get(), Optional.empty(), StepSettings.DEFAULTS);
+            var runbook = new Runbook(
+                    file.name(),
+                    file.name(),
+                    "",
+                    ExecutionStrategy.LINEAR,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(step),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    false);
+            return new ParsedRunbook(runbook, Map.of(), Optional.empty(), Set.of());
+        }
         var index = new InventoryIndex(inventory);
         var binder = new StepParameterBinder(environment, problems);
         var inputs = DeclaredInputs.read(file, files, binder, problems);
@@ -118,7 +130,7 @@ record RunbookReader(
                 index.usesFacts());
         var patterns = new LinkedHashSet<>(expander.patterns());
         probes.forEach(probe -> patterns.add(probe.hosts()));
-        return new ParsedRunbook(runbook, inputValues, hosts, patterns, inventory);
+        return new ParsedRunbook(runbook, inputValues, hosts, patterns);
     }
 
     private static VariableDefinition defineInput(InputDeclaration input) {

@@ -341,6 +341,15 @@ final class StepExpander {
             expandBlock(mapping, context);
         } else if (mapping.findMappingEntry("include").isPresent()) {
             expandInclude(mapping, context);
+        } else if (mapping.findMappingEntry(AnsibleContent.ROLE).isPresent()) {
+            var settings = readBlockOrIncludeSettings(mapping, "a role", RunbookKeywords.ROLE_KEYS, context);
+            settings.hosts().ifPresent(patterns::add);
+            rejectInHandler(AnsibleContent.ROLE, mapping.position());
+            steps.add(AnsibleContent.createStep(
+                    nextIndex++,
+                    mapping.findMappingEntry(AnsibleContent.ROLE).orElseThrow(),
+                    Optional.of(names.createTemplateReader(problems).declarations()),
+                    settings));
         } else if (mapping.findMappingEntry("meta").isPresent()) {
             expandMeta(mapping, context);
         } else {
@@ -512,7 +521,7 @@ final class StepExpander {
     private Map<String, VariableDefinition> expandIncludedFile(
             Mapping include, Scalar reference, ExpansionContext context) {
         var file = context.file();
-        Stream.of("probes", "finally", "defaults_from")
+        Stream.of("probes", "finally")
                 .flatMap(key -> file.root().findMappingEntry(key).stream())
                 .forEach(entry -> problems.accept(Problem.at(
                         entry.key().position(),

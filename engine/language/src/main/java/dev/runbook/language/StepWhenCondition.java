@@ -1,8 +1,10 @@
 package dev.runbook.language;
 
+import dev.runbook.api.model.CommandResult;
 import dev.runbook.language.expression.ExpressionScope;
 import dev.runbook.language.expression.ParameterBindingResult;
 import dev.runbook.language.expression.Template;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -13,6 +15,7 @@ public sealed interface StepWhenCondition
         permits StepWhenCondition.NestedCondition,
                 StepWhenCondition.LiteralCondition,
                 StepWhenCondition.ExpressionCondition,
+                StepWhenCondition.TaskCondition,
                 LoopReader.LoopIndexInRangeCondition {
     ParameterBindingResult<Boolean> evaluate(ExpressionScope scope);
 
@@ -65,6 +68,41 @@ public sealed interface StepWhenCondition
         @Override
         public String text() {
             return Boolean.toString(value);
+        }
+    }
+
+    /** The condition of an Ansible task, which has already been evaluated as far as that is possible before the run. */
+    record TaskCondition(Map<String, HostTask> hosts) implements StepWhenCondition {
+        /**
+         * The task on one host that does not skip it.
+         *
+         * @param result the name by which guards refer to the result. It ends with an underscore and a unique number.
+         * @param guard a Jinja expression over the results of earlier steps, or empty if the step always runs
+         * @param description the guard in the words of the playbook
+         * @param sample the result that the step's read-only command had before the run, if it was read
+         */
+        public record HostTask(
+                String result, Optional<String> guard, String description, Optional<CommandResult> sample) {
+            /** Returns the name under which a host stores the result of a command. */
+            public static String toFileName(String result) {
+                return "result-task-" + result.substring(result.lastIndexOf('_') + 1);
+            }
+        }
+
+        @Override
+        public ParameterBindingResult<Boolean> evaluate(ExpressionScope scope) {
+            return new ParameterBindingResult.BoundValue<>(
+                    hosts.containsKey(scope.host().name()));
+        }
+
+        @Override
+        public Set<String> references() {
+            return Set.of("vars.inventory_hostname");
+        }
+
+        @Override
+        public String text() {
+            return "the task applies to the host";
         }
     }
 

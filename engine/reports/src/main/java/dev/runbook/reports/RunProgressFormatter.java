@@ -204,7 +204,10 @@ public final class RunProgressFormatter {
                 now.finished() == now.total() && verbosity != Verbosity.QUIET
                         ? Optional.of(formatHostLine(
                                 ended.host(),
-                                ended.result().isSkipped() ? style.dim("not notified") : style.green("ok"),
+                                ended.result() instanceof ActionResult.UnchangedResult(var _, var reason)
+                                                && reason.isPresent()
+                                        ? style.dim(reason.get())
+                                        : style.green("ok"),
                                 now.elapsed()))
                         : Optional.empty();
             case ActionResult.FailedResult _,

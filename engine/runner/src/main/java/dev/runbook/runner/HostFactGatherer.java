@@ -97,6 +97,10 @@ final class HostFactGatherer {
                 VERSION_CODENAME=trixie
                 uname=Linux 6.12.0 x86_64
                 service_mgr=systemd
+                    python_version=3.13.5
+                    selinux=disabled
+                    user_id=root
+                    user_dir=/root
                 vcpus=2
                 memory=4194304
                 nodename=%s
@@ -144,6 +148,13 @@ final class HostFactGatherer {
         return byHost;
     }
 
+    /** Returns the facts of each host by their names without a prefix. */
+    Map<String, Map<String, Object>> toValues() {
+        var byHost = new HashMap<String, Map<String, Object>>();
+        outputs.forEach((host, output) -> byHost.put(host, parse(output)));
+        return byHost;
+    }
+
     /** Converts a fact. Text from a host is always a plain string, so it is never evaluated as a template. */
     private static YamlValue toYaml(Object value) {
         var text = YamlDocument.createStringScalar(PROBE, value.toString());
@@ -180,7 +191,27 @@ final class HostFactGatherer {
             facts.put("machine", uname.get(2));
             facts.put("architecture", uname.get(2).replaceFirst("^i[3-6]86$", "i386"));
         }
-        Optional.ofNullable(raw.get("service_mgr")).ifPresent(name -> facts.put("service_mgr", name));
+        Stream.of("service_mgr", "python_version", "user_id", "user_dir")
+                .forEach(name -> Optional.ofNullable(raw.get(name)).ifPresent(value -> facts.put(name, value)));
+        Optional.ofNullable(raw.get("selinux")).ifPresent(status -> facts.put("selinux", Map.of("status", status)));
+        Optional.ofNullable(raw.get("HOME"))
+                .ifPresent(home -> facts.put("env", Map.of("HOME", home, "PATH", raw.getOrDefault("PATH", ""))));
+        facts.put(
+                "mounts",
+                output.lines()
+                        .filter(line -> line.startsWith("mount="))
+                        .map(line -> splitWords(line.substring("mount=".length())))
+                        .filter(words -> words.size() == 4)
+                        .map(words -> Map.of(
+                                "device",
+                                words.get(0),
+                                "mount",
+                                words.get(1),
+                                "fstype",
+                                words.get(2),
+                                "options",
+                                words.get(3)))
+                        .toList());
         parseNumber(raw.getOrDefault("vcpus", "")).ifPresent(count -> facts.put("processor_vcpus", count));
         parseNumber(raw.getOrDefault("memory", "")).ifPresent(kibibytes -> facts.put("memtotal_mb", kibibytes / 1024));
         return facts;

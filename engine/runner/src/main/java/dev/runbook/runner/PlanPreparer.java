@@ -15,6 +15,7 @@ import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoadResult;
 import dev.runbook.language.RunbookLoader;
 import dev.runbook.language.lint.Linter;
+import dev.runbook.playbooks.Playbooks;
 import dev.runbook.runtime.facts.FactCollector;
 import dev.runbook.runtime.facts.FactProvider;
 import dev.runbook.runtime.journal.RunEvent;
@@ -61,7 +62,7 @@ final class PlanPreparer {
 
     PlanPreparer(Engine engine, RunbookLoadRequest request, boolean strict, PlanListener listener) {
         this.engine = engine;
-        this.request = request;
+        this.request = request.withVariablesNextToRunbook();
         this.strict = strict;
         this.listener = listener;
         this.files = new LocalFileReader(request.environment().remote());
@@ -155,6 +156,26 @@ final class PlanPreparer {
 
     private PlanResult lintAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run) throws UsageException {
         var lint = new Linter(engine.catalog()).lint(loaded);
+        if (!loaded.runbook().hasAnsibleContent() || lint.hasErrors()) {
+            return checkAndPlan(loaded, lint, run);
+        }
+        Optional<RunbookLoadResult> expanded;
+        var secrets = new SecretResolver(loaded.inventory(), Secrets.of(loaded.inputs()));
+        try (var reader = new PlaybookHostReader(
+                Optional.of(engine.connector()), hostFacts, secrets, listener.isProbeExecutionAllowed())) {
+            expanded = Playbooks.expand(engine.catalog(), request, loaded, reader, run);
+        } catch (PlaybookHostReader.UnreadableHostException e) {
+            return new PlanResult.PreflightFailure(withInventoryWarnings(loaded, e.problems));
+        }
+        return switch (expanded.orElse(null)) {
+            case null -> new PlanPreparer(engine, request.with(Playbooks.ESCALATION), strict, listener).prepare(run);
+            case RunbookLoadResult.LoadFailure failed -> new PlanResult.InvalidInput(failed.problems());
+            case RunbookLoadResult.LoadedRunbook steps -> checkAndPlan(steps, lint, run);
+        };
+    }
+
+    private PlanResult checkAndPlan(RunbookLoadResult.LoadedRunbook loaded, Linter.LintResult lint, RunIdentity run)
+            throws UsageException {
         var files = checkInputFiles(loaded);
         if (lint.hasErrors()) {
             listener.onNotice("Run `runbook validate --explain RULE` to see what a rule means and how to suppress it.");

@@ -223,7 +223,9 @@ public final class PreviousRun {
 
     /** Returns the given request, with the inventories of this run if it names none. */
     public RunbookLoadRequest completeInventories(RunbookLoadRequest request) {
-        return request.inventories().isEmpty() ? request.withInventories(inventoryPaths()) : request;
+        return RecordedArguments.addConnectionSettings(
+                request.inventories().isEmpty() ? request.withInventories(inventoryPaths()) : request,
+                startEvent().call());
     }
 
     /** Returns the lock request with which this process took over the run, or empty if there was no takeover. */

@@ -2,11 +2,16 @@ package dev.runbook.runner;
 
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.step.Durations;
+import dev.runbook.inventory.InventoryLoader;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.language.RunbookLoadResult;
+import dev.runbook.playbooks.Playbooks;
+import dev.runbook.runtime.journal.RunEvent;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record RecordedArguments(Map<String, String> values) {
     private static final String LIMIT = "--limit";
+    private static final String BECOME = "ansible_become";
     private static final String TAGS = "--tags";
 
     static RecordedArguments of(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
@@ -32,6 +38,9 @@ record RecordedArguments(Map<String, String> values) {
                 values.put(name, formatValue(value));
             }
         });
+        if (request.values().contains(Playbooks.ESCALATION)) {
+            values.put(BECOME, "true");
+        }
         request.limit().ifPresent(limit -> values.put(LIMIT, limit));
         if (!request.tags().isEmpty()) {
             values.put(TAGS, String.join(",", new TreeSet<>(request.tags())));
@@ -62,6 +71,17 @@ record RecordedArguments(Map<String, String> values) {
                         ? name + "=" + value
                         : JsonMapper.shared().writeValueAsString(Map.of(name, value)),
                 "recorded input");
+    }
+
+    /** Adds what the playbook of a run has contributed to its connections: its variables directory, and sudo. */
+    static RunbookLoadRequest addConnectionSettings(RunbookLoadRequest request, RunEvent.RunInvocation call) {
+        var inventories = new LinkedHashSet<>(request.inventories());
+        call.inventories().stream()
+                .map(Path::of)
+                .filter(InventoryLoader::isVariablesDirectory)
+                .forEach(inventories::add);
+        var complete = request.withInventories(List.copyOf(inventories));
+        return call.inputs().containsKey(BECOME) ? complete.with(Playbooks.ESCALATION) : complete;
     }
 
     Optional<String> findLimit() {

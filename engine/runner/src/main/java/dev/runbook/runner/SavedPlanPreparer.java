@@ -23,7 +23,8 @@ import java.util.List;
 record SavedPlanPreparer(Engine engine, PlanListener listener) {
     PlanResult prepare(SavedPlan saved, RunbookLoadRequest inventory) throws UsageException {
         var plan = saved.plan();
-        var loaded = RunbookLoader.loadInventory(inventory.withValues(List.of()));
+        var loaded = RunbookLoader.loadInventory(
+                RecordedArguments.addConnectionSettings(inventory.withValues(List.of()), saved.call()));
         var problems = new ArrayList<Problem>(loaded.problems());
         problems.addAll(checkNotAlreadyApplied(plan));
         problems.addAll(checkNotExpired(plan));

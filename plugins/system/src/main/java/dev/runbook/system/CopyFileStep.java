@@ -16,6 +16,7 @@ import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.FilePlanner;
 import dev.runbook.api.step.LocalFileChecks;
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.RelativeToRunbook;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
 
 /** Writes a file on a host. */
 public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters> {
@@ -278,5 +280,16 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
                     parameters.preservesMode() ? write.withMode(context.files().readMode(local)) : write);
         }
         return actions;
+    }
+
+    @Override
+    public Map<String, Consumer<ModuleArguments>> ansibleModules() {
+        return Map.of(
+                "deb822_repository",
+                RepositoryModules::adaptDeb822,
+                "copy",
+                arguments -> PathSteps.adaptCommonArguments(arguments)
+                        .ignoreIf("follow", "false", "no")
+                        .ignoreIf("decrypt", "true", "yes"));
     }
 }

@@ -6,6 +6,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepOutputDeclaration;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Copies a file from each host to the machine that runs runbook. */
 public final class FetchFileStep extends AbstractStepType<FetchFileStep.Parameters> {
@@ -83,5 +85,12 @@ public final class FetchFileStep extends AbstractStepType<FetchFileStep.Paramete
                         parameters.src(), target, context.timeoutOrDefault(DEFAULT_TIMEOUT))))
                 .outputs(Map.of("path", target.toString()))
                 .build();
+    }
+
+    @Override
+    public Map<String, Consumer<ModuleArguments>> ansibleModules() {
+        return Map.of(
+                "fetch",
+                arguments -> arguments.ignoreIf("flat", "false", "no").ignoreIf("fail_on_missing", "true", "yes"));
     }
 }

@@ -8,12 +8,16 @@ import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FileStepType;
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Creates a directory, a symbolic link or an empty file, removes a path, or sets the owner and mode of a path. */
 public final class FileStep extends FileStepType<FileStep.Parameters> {
@@ -153,5 +157,29 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
                     .build();
         }
         return plan;
+    }
+
+    @Override
+    public Map<String, Consumer<ModuleArguments>> ansibleModules() {
+        return Map.of("file", arguments -> {
+            PathSteps.adaptCommonArguments(arguments)
+                    .alias("path", "dest", "name")
+                    .ignoreIf("follow", "true", "yes");
+            var state = arguments.values().get("state");
+            if ("absent".equals(state)) {
+                arguments.ignore("mode", "owner", "group", "src", "recurse", "follow");
+            } else if ("link".equals(state)
+                    && !arguments.values().containsKey("mode")
+                    && !arguments.values().containsKey("owner")) {
+                arguments.ignoreIf("follow", "false", "no");
+            } else if (!"link".equals(state)) {
+                arguments.ignore("force");
+            }
+            if (state == null
+                    && Collections.disjoint(
+                            arguments.values().keySet(), List.of("mode", "owner", "group", "recurse"))) {
+                arguments.put("state", "file");
+            }
+        });
     }
 }

@@ -2,6 +2,7 @@ package dev.runbook.system;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.CommandOptions;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.Checksum;
 import dev.runbook.api.model.HostQueryResult;
@@ -12,6 +13,8 @@ import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.FilePlanner;
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
@@ -24,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -59,9 +63,14 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
             @Doc("Absolute destination path on the host. In a directory, the file gets the last name in `url`.")
             String dest,
 
-            @Doc("The checksum as ALGORITHM:DIGEST, or as ALGORITHM:URL of a list of checksums. The algorithm is"
-                    + " md5, sha1, sha224, sha256, sha384 or sha512.")
+            @Doc(
+                    "The checksum as ALGORITHM:DIGEST, or as ALGORITHM:URL of a list of checksums. The algorithm is"
+                            + " md5, sha1, sha224, sha256, sha384 or sha512. Without a checksum, the plan cannot say what is installed.")
+            @Default("''")
             String checksum,
+
+            @Doc("Whether a step without a checksum downloads the file although `dest` exists.") @Default("false")
+            boolean force,
 
             @Doc(PathSteps.FILE_MODE_DOC) @OctalMode Optional<String> mode,
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
@@ -88,7 +97,7 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
             PathSteps.validatePath("dest", dest);
             if (URL.matcher(toValue(checksum)).matches()) {
                 var _ = Checksum.countDigits(toAlgorithm(checksum));
-            } else {
+            } else if (!checksum.isEmpty()) {
                 new Checksum(toAlgorithm(checksum), toValue(checksum)).validate();
             }
             var _ = RequestedFileAttributes.parse(mode, owner, group);
@@ -101,7 +110,7 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
             return new Destination(
                     dest,
                     RequestedFileAttributes.parse(mode, owner, group),
-                    /* force= */ true,
+                    force || !checksum.isEmpty(),
                     Optional.empty(),
                     Optional.empty());
         }
@@ -147,6 +156,17 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
+        if (parameters.checksum().isEmpty()) {
+            var host = context.predictedHostState();
+            var attributes = new PathAction(parameters.dest(), new PathAction.Attributes(PathAction.ExpectedPath.FILE))
+                    .withAttributes(parameters.destination().attributes());
+            return !parameters.force()
+                            && host.hasReliableFiles()
+                            && host.exists(parameters.dest())
+                            && !PathResolution.isDirectory(host, parameters.dest())
+                    ? FilePlanner.plan(List.of(attributes), context)
+                    : planDownload(parameters, Checksum.NONE, context);
+        }
         var algorithm = toAlgorithm(parameters.checksum());
         var value = toValue(parameters.checksum());
         var query = findListQuery(parameters);
@@ -191,7 +211,7 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
 
     private static Optional<FileDigestQuery> findDigestQuery(Parameters parameters) {
         return Optional.of(toAlgorithm(parameters.checksum()))
-                .filter(algorithm -> !algorithm.equals("sha256"))
+                .filter(algorithm -> !algorithm.equals("sha256") && !algorithm.isEmpty())
                 .map(algorithm -> new FileDigestQuery(parameters.dest(), parameters.fileName(), algorithm));
     }
 
@@ -226,5 +246,12 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
                         "--retry-delay",
                         Long.toString(Math.max(1, parameters.delay().toSeconds())))));
         return options;
+    }
+
+    @Override
+    public Map<String, Consumer<ModuleArguments>> ansibleModules() {
+        return Map.of(
+                "get_url",
+                arguments -> PathSteps.adaptCommonArguments(arguments).ignore("timeout", "backup"));
     }
 }

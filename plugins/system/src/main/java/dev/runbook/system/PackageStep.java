@@ -3,18 +3,25 @@ package dev.runbook.system;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.OneOrMany;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Installs, upgrades and removes packages. See docs/reference/system-steps.md. */
 public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> {
     /** A name cannot end with a hyphen, because apt would remove that package. */
     private static final Pattern PACKAGE =
             Pattern.compile("\\w[\\w.+:~^-]*(?<!-)(=[\\w.+:~^*-]+(?<!-))?|/[\\w./+:~%^@-]+\\.(deb|rpm)");
+
+    /** The flag of a playbook that has asked for new package lists, or has changed a repository. */
+    static final String LISTS_OUTDATED = "package lists outdated";
 
     public enum State {
         PRESENT,
@@ -59,6 +66,10 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
             @Default("false")
             boolean irreversible,
 
+            @Doc("Whether to start the enabled services of newly installed packages, as apt does by default.")
+            @Default("false")
+            boolean startServices,
+
             @Doc("The package manager: auto, apt or dnf.") @Default("auto")
             Manager use) {
         public Parameters {
@@ -102,7 +113,10 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         return parameters.packages().isEmpty()
-                ? StepPlan.PlannedActions.noOp("the list of packages is empty")
+                ? StepPlan.PlannedActions.noOp(
+                        parameters.updateCache()
+                                ? "the package lists are updated before a later step looks up a package"
+                                : "the list of packages is empty")
                 : super.plan(parameters, context);
     }
 
@@ -124,6 +138,7 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
                 .withFlag("update_cache", parameters.updateCache())
                 .withFlag("allow_downgrade", parameters.allowDowngrade())
                 .withFlag("allow_change_held_packages", parameters.allowChangeHeldPackages())
+                .withFlag("start_services", parameters.startServices())
                 .withFlag("purge", parameters.purge())
                 .withFlag("irreversible", parameters.irreversible());
     }
@@ -133,5 +148,46 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
     boolean isAffectedBy(Parameters parameters, String path) {
         return parameters.state() == State.LATEST
                 || parameters.packages().stream().anyMatch(name -> name.startsWith("/"));
+    }
+
+    @Override
+    public Map<String, Consumer<ModuleArguments>> ansibleModules() {
+        Consumer<ModuleArguments> adapter = PackageStep::adapt;
+        return Map.of("package", adapter, "apt", adapter, "dnf", adapter, "yum", adapter);
+    }
+
+    private static void adapt(ModuleArguments arguments) {
+        arguments
+                .alias("name", "pkg", "package", "deb")
+                .alias("update_cache", "update-cache")
+                .alias("install_recommends", "install-recommends")
+                .ignore("force_apt_get", "lock_timeout", "update_cache_retries", "update_cache_retry_max_delay")
+                .ignoreIf("default_release", "")
+                .ignoreIf("enablerepo", "")
+                .ignoreIf("autoremove", "false", "no")
+                .ignoreIf("force", "false", "no");
+        // A plan downloads its own package lists, so an update takes effect in the steps that install packages.
+        if (arguments.takeFlag("update_cache", false) || arguments.values().containsKey("cache_valid_time")) {
+            arguments.flags().add(LISTS_OUTDATED);
+        }
+        var state = arguments.ignore("cache_valid_time").takeText("state", "present");
+        boolean purges = arguments.takeFlag("purge", false) && state.matches("absent|removed");
+        arguments
+                .put(
+                        "state",
+                        Map.of("installed", "present", "removed", "absent").getOrDefault(state, state))
+                .put("purge", purges)
+                .put("irreversible", purges)
+                .put("update_cache", arguments.flags().contains(LISTS_OUTDATED))
+                .put("start_services", arguments.take("policy_rc_d").isEmpty());
+        var names = arguments.take("name").orElse(List.of());
+        arguments.put(
+                "name",
+                names instanceof String text
+                        ? Stream.of(text.split(",", -1))
+                                .map(String::strip)
+                                .filter(name -> !name.isEmpty())
+                                .toList()
+                        : names);
     }
 }

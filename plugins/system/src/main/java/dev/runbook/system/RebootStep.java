@@ -3,10 +3,13 @@ package dev.runbook.system;
 import dev.runbook.api.action.RebootHost;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 
 /** Reboots a host and waits until it accepts connections again. */
 public final class RebootStep extends AbstractStepType<RebootStep.Parameters> {
@@ -35,5 +38,10 @@ public final class RebootStep extends AbstractStepType<RebootStep.Parameters> {
         var command = parameters.argv().isEmpty() ? DEFAULT_COMMAND : parameters.argv();
         var reboot = new RebootHost(context.host(), command, context.timeoutOrDefault(DEFAULT_TIMEOUT));
         return StepPlan.PlannedActions.of(List.of(reboot));
+    }
+
+    @Override
+    public Map<String, Consumer<ModuleArguments>> ansibleModules() {
+        return Map.of("reboot", arguments -> arguments.ignore("msg", "reboot_timeout", "connect_timeout"));
     }
 }

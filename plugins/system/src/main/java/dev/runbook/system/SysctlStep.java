@@ -4,9 +4,11 @@ import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.ModuleArguments;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -132,5 +134,16 @@ public final class SysctlStep extends SystemChangeStep<SysctlStep.Parameters> {
         return path.contains("/sysctl.")
                 || path.contains("/modules")
                 || path.equals(PathResolution.tidy(parameters.sysctlFile()));
+    }
+
+    @Override
+    public Map<String, Consumer<ModuleArguments>> ansibleModules() {
+        return Map.of("sysctl", arguments -> {
+            boolean loads = arguments.alias("name", "key").alias("value", "val").takeFlag("sysctl_set", false);
+            arguments
+                    .put("reload", arguments.takeFlag("reload", true) || loads)
+                    .values()
+                    .putIfAbsent("sysctl_file", "/etc/sysctl.conf");
+        });
     }
 }

@@ -24,7 +24,9 @@ public final class SystemPlugin implements Plugin {
                 CommandFileAction.class,
                 HttpProbe.class,
                 LineEdit.class,
-                BlockEdit.class);
+                BlockEdit.class,
+                ReplaceStep.Edit.class,
+                TimezoneStep.Edit.class);
     }
 
     @Override
@@ -40,6 +42,7 @@ public final class SystemPlugin implements Plugin {
                 new FileStep(),
                 new LineInFileStep(),
                 new BlockInFileStep(),
+                new ReplaceStep(),
                 new FetchFileStep(),
                 new GetUrlStep(),
                 new UnarchiveStep(),
@@ -47,6 +50,7 @@ public final class SystemPlugin implements Plugin {
                 new SysctlStep(),
                 new UserStep(),
                 new GroupStep(),
+                new TimezoneStep(),
                 new WaitForStep(),
                 new UriStep(),
                 new AssertStep(),

@@ -6,12 +6,15 @@ import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FileStepType;
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.RelativeToRunbook;
 import dev.runbook.api.step.StepConditions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Writes a file on a host from a template. The runbook loader reads the template and checks its expressions. */
 public final class TemplateStep extends FileStepType<TemplateStep.Parameters> {
@@ -62,5 +65,15 @@ public final class TemplateStep extends FileStepType<TemplateStep.Parameters> {
                 .listChanges(
                         name,
                         new PathAction.Text(Optional.of(name), parameters.src().text()));
+    }
+
+    @Override
+    public Map<String, Consumer<ModuleArguments>> ansibleModules() {
+        return Map.of(
+                "template",
+                arguments -> PathSteps.adaptCommonArguments(arguments)
+                        .ignoreIf("follow", "false", "no")
+                        .ignoreIf("trim_blocks", "true", "yes")
+                        .ignoreIf("lstrip_blocks", "false", "no"));
     }
 }

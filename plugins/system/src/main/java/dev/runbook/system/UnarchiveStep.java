@@ -21,6 +21,7 @@ import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.FilePlanner;
 import dev.runbook.api.step.LocalFileChecks;
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.OneOrMany;
 import dev.runbook.api.step.RelativeToRunbook;
@@ -29,7 +30,9 @@ import dev.runbook.api.step.StepPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Extracts an archive on a host. */
@@ -205,5 +208,15 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
         var notes = new ArrayList<>(planned.notes());
         notes.addFirst("the extracted paths are up to date now, and are written only if an earlier step changes them");
         return StepPlan.PlannedActions.of(planned.actions(), notes);
+    }
+
+    @Override
+    public Map<String, Consumer<ModuleArguments>> ansibleModules() {
+        return Map.of("unarchive", arguments -> {
+            arguments.ignore("list_files").ignoreIf("keep_newer", "false", "no");
+            if (!arguments.takeFlag("copy", true)) {
+                arguments.put("remote_src", true);
+            }
+        });
     }
 }

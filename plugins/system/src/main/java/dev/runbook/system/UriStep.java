@@ -7,6 +7,7 @@ import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepContext;
@@ -17,14 +18,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Sends an HTTP request from the host with curl. */
 public final class UriStep extends AbstractStepType<UriStep.Parameters> {
     /** The parameters of the uri step, which are named as in Ansible. */
     public record Parameters(
-            @Doc("The http or https URL, which may contain secrets. Redirects are not followed.")
+            @Doc("The http or https URL, which may contain secrets.")
             SecretText url,
 
             @Doc("The request method.") @Default("GET") String method,
@@ -46,6 +49,9 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
 
             @Doc("Private key file of the client certificate.")
             Optional<String> clientKey,
+
+            @Doc("Whether to follow redirects.") @Default("false")
+            boolean followRedirects,
 
             @Doc(CommandSettings.ENVIRONMENT_DOC) Map<String, SecretText> environment,
             @Doc(CommandSettings.RETRIES_DOC) Optional<Integer> retries,
@@ -132,9 +138,35 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
         var argv = new ArrayList<>(CommandOptions.HttpRequest.CURL);
         // Use --head for HEAD requests, because with --request HEAD, curl would wait for a response body.
         argv.addAll(parameters.method().equals("HEAD") ? List.of("--head") : List.of("--request", parameters.method()));
+        if (parameters.followRedirects()) {
+            argv.addAll(List.of("--location", "--proto-redir", "=http,https"));
+        }
         parameters.caPath().ifPresent(path -> argv.addAll(List.of("--cacert", path)));
         parameters.clientCert().ifPresent(path -> argv.addAll(List.of("--cert", path)));
         parameters.clientKey().ifPresent(path -> argv.addAll(List.of("--key", path)));
         return argv;
+    }
+
+    @Override
+    public Map<String, Consumer<ModuleArguments>> ansibleModules() {
+        return Map.of("uri", arguments -> {
+            arguments
+                    .ignore("return_content", "timeout")
+                    .ignoreIf("validate_certs", "true", "yes")
+                    .values()
+                    .putIfAbsent("status_code", 200L);
+            var method = arguments.takeText("method", "GET").toUpperCase(Locale.ROOT);
+            var redirects = arguments.takeText("follow_redirects", "safe");
+            arguments
+                    .put("method", method)
+                    .put(
+                            "follow_redirects",
+                            redirects.matches("all|urllib2")
+                                    || (redirects.equals("safe") && method.matches("GET|HEAD")));
+            if (!(arguments.values().get("body") instanceof Map
+                    || arguments.values().get("body") instanceof List)) {
+                arguments.ignoreIf("body_format", "json");
+            }
+        });
     }
 }

@@ -172,8 +172,20 @@ system_package_apply() {
     [ -z "$system_pending" ] || system_manager commit
     system_manager keep_holds
     system_systemctl daemon-reload
+    [ -z "${system_opt_start_services-}" ] || system_start_new_units
     system_resolve_packages cached
     [ -z "$system_transaction" ] || rb_fail "$system_opt_use succeeded, but did not $(system_describe_transaction | head -n 1)"
+}
+
+# Starts what the scripts of Debian's packages would have started. Like them, obeys policy-rc.d and ignores a failure.
+system_start_new_units() {
+    [ "$system_opt_use" = apt ] && [ -d /run/systemd/system ] || return 0
+    for system_item in $(system_manager list_files $(awk '$2 == "-" { print $1 }' "$system_record/transaction") |
+        sed -nE 's,^.*/systemd/system/([^/@]+\.(service|socket|timer|path))$,\1,p'); do
+        [ "$(system_systemctl is-enabled -- "$system_item" 2>/dev/null)" = enabled ] || continue
+        [ ! -x /usr/sbin/policy-rc.d ] || /usr/sbin/policy-rc.d "$system_item" start >/dev/null 2>&1 || continue
+        system_systemctl start -- "$system_item" >/dev/null 2>&1 || :
+    done
 }
 
 system_control_units() { # start|stop unit...

@@ -93,10 +93,11 @@ class HandlersTest extends LocalShellsTestBase {
 
     @Test
     void loopsOverDefaultsThatTheInventoryOverrides() throws Exception {
-        Files.writeString(directory.resolve("defaults.yml"), "{expected: default, services: {Linux: {web: yes}}}");
+        Files.writeString(
+                Files.createDirectory(directory.resolve("group_vars")).resolve("all.yml"),
+                "services: {Linux: {web: yes}}");
 
         apply("""
-            defaults_from: defaults.yml
             steps:
               - hosts: a
                 loop: '{{ services[ansible_system] }}'

@@ -44,13 +44,13 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
     @Test
     void appliesAnsiblePrecedenceAlsoInsideVariables() throws Exception {
         Files.writeString(
-                directory.resolve("defaults.yml"), "{ip: lowest, file: t.j2, link: '{{ scheme }}://{{ url }}'}");
+                Files.createDirectories(directory.resolve("group_vars")).resolve("all.yml"),
+                "{ip: lowest, file: t.j2, link: '{{ scheme }}://{{ url }}'}");
         Files.writeString(
                 directory.resolve("t.j2"),
-                "{{ ansible_managed }} {{ link }} {{ hostvars.b.url }} {{ hostvars.b.link is defined }} {{ item }}\n");
+                "{{ ansible_managed }} {{ link }} {{ hostvars.b.url }} {{ hostvars.b.scheme is defined }} {{ item }}\n");
 
         var result = apply("""
-            defaults_from: defaults.yml
             inputs: {scheme: {type: string, default: https}}
             vars: {port: 443}
             steps:
@@ -68,7 +68,8 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
     /** See https://github.com/ansible/ansible/issues/50805. */
     @Test
     void readsHostVariablesAndFactsThroughAnotherVariable() throws Exception {
-        Files.writeString(directory.resolve("defaults.yml"), """
+        Files.writeString(
+                Files.createDirectories(directory.resolve("group_vars")).resolve("all.yml"), """
             peer: "{{ hostvars.b }}"
             peers: "{{ ['a', 'b'] | map('extract', hostvars) | list }}"
             facts: "{{ ansible_facts }}"
@@ -76,7 +77,6 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
         Files.writeString(directory.resolve("t.j2"), "{{ peer.url }} {{ peers[0].url }} {{ facts.system }}");
 
         apply("""
-            defaults_from: defaults.yml
             steps: [{hosts: a, template: {src: t.j2, dest: DIR/out}}]
             """);
 

@@ -132,10 +132,11 @@ abstract class LocalShellsTestBase {
                 new InvocationEnvironment(directory, directory, "root").with(_ -> vaultPasswords));
     }
 
-    /** Plans a runbook with the given sections, in which DIR stands for the test's directory. */
+    /** Plans a playbook, or a runbook with the given sections, in which DIR stands for the test's directory. */
     PlanResult plan(String sections) throws UsageException, IOException {
         Files.writeString(
-                directory.resolve("runbook.yml"), "hosts: all\n" + sections.replace("DIR", directory.toString()));
+                directory.resolve("runbook.yml"),
+                (sections.startsWith("- ") ? "" : "hosts: all\n") + sections.replace("DIR", directory.toString()));
         return engine.plan(createRequest(), new PlanListener() {
             @Override
             public void onProblems(List<Problem> found) {

@@ -42,6 +42,24 @@ public sealed interface ControllerEvaluatedAction extends Action {
         }
     }
 
+    /**
+     * Fails the step. Together with the guard of its step, the action checks that a condition is false.
+     *
+     * @param expectation completes "check that"
+     */
+    @StoredName("controller.fail")
+    record Fail(String expectation, RunTimeText message) implements ControllerEvaluatedAction {
+        @Override
+        public String describe() {
+            return "check that " + expectation;
+        }
+
+        @Override
+        public List<Effect> effects() {
+            return List.of(new Effect.ReadsCommandResults(), new Effect.Fails());
+        }
+    }
+
     /** Prints a message for the user. */
     @StoredName("controller.print")
     record PrintMessage(RunTimeText message) implements ControllerEvaluatedAction {

@@ -102,11 +102,19 @@ public sealed interface Effect {
      *
      * @param isRepeatable whether a resumed run may run the program again without asking, if its outcome is unknown
      * @param storesResult whether later steps can read the output of the program
+     * @param hidesOutput whether that output stays out of journals and reports
      */
-    record RunsCommand(boolean isRepeatable, boolean storesResult) implements Effect {}
+    record RunsCommand(boolean isRepeatable, boolean storesResult, boolean hidesOutput) implements Effect {
+        public RunsCommand(boolean isRepeatable, boolean storesResult) {
+            this(isRepeatable, storesResult, false);
+        }
+    }
 
     /** Reads the results of earlier commands, so all hosts must have finished the earlier steps. */
     record ReadsCommandResults() implements Effect {}
+
+    /** Fails whenever it runs, so its step checks that the step's guard is false. */
+    record Fails() implements Effect {}
 
     /** Waits for a condition, which a run tests again after a pause. */
     record WaitsFor(Probe probe) implements Effect {}

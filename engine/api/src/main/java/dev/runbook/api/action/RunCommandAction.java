@@ -62,12 +62,19 @@ public record RunCommandAction(
 
         @StoredName("effect.irreversible")
         record IrreversibleSideEffect() implements CommandSideEffect {}
+
+        /** The command has no undo, and a rollback goes on without it. The commands of a playbook have this effect. */
+        @StoredName("effect.permanent")
+        record PermanentSideEffect() implements CommandSideEffect {}
     }
 
     @Override
     public List<Effect> effects() {
         var run = new Effect.RunsCommand(
-                isRepeatable(), options.flatMap(CommandOptions::resultName).isPresent());
+                isRepeatable(),
+                options.flatMap(CommandOptions::resultName).isPresent(),
+                description.isPresent()
+                        && options.flatMap(CommandOptions::request).isEmpty());
         return options.flatMap(CommandOptions::retry)
                         .flatMap(CommandOptions.RetryPolicy::until)
                         .isPresent()
@@ -122,6 +129,8 @@ public record RunCommandAction(
                         new CommandSideEffect.IrreversibleSideEffect(),
                         Optional.empty(),
                         options.map(CommandOptions::toUndoOptions)));
+            case CommandSideEffect.PermanentSideEffect() ->
+                new RollbackStrategy.PermanentChange("a task has no undo, so its changes remain: " + describe());
             case CommandSideEffect.IrreversibleSideEffect() ->
                 new RollbackStrategy.UnsupportedRollback("the runbook declares the command irreversible");
         };

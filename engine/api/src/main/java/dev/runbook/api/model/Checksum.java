@@ -15,6 +15,9 @@ public record Checksum(String algorithm, String digest) {
     private static final Map<String, Integer> DIGITS =
             Map.of("md5", 32, "sha1", 40, "sha224", 56, "sha256", 64, "sha384", 96, "sha512", 128);
 
+    /** Accepts any content. */
+    public static final Checksum NONE = new Checksum("sha256", "");
+
     public Checksum {
         digest = digest.toLowerCase(Locale.ROOT);
     }
@@ -36,11 +39,11 @@ public record Checksum(String algorithm, String digest) {
     }
 
     public Optional<String> findSha256() {
-        return algorithm.equals("sha256") ? Optional.of(digest) : Optional.empty();
+        return algorithm.equals("sha256") && !digest.isEmpty() ? Optional.of(digest) : Optional.empty();
     }
 
     @Override
     public String toString() {
-        return algorithm + ":" + digest;
+        return digest.isEmpty() ? "no checksum" : algorithm + ":" + digest;
     }
 }

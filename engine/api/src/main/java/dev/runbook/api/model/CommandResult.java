@@ -13,7 +13,9 @@ import java.util.stream.Stream;
  * @param truncated whether the standard output was longer than {@link #MAX_STDOUT_BYTES}
  */
 public record CommandResult(int code, String stdout, String stderr, boolean truncated) {
-    public static final int MAX_STDOUT_BYTES = 32 * 1024;
+    public static final int MAX_STDOUT_BYTES = 1024 * 1024;
+
+    private static final int MAX_RECORDED_CHARACTERS = 32 * 1024;
 
     /**
      * Returns a field of the command result as a value for expressions: a Long, a String or a list of strings.
@@ -46,6 +48,12 @@ public record CommandResult(int code, String stdout, String stderr, boolean trun
     /** Returns a copy of this result in which a function has changed the standard output and the standard error. */
     public CommandResult mapOutput(UnaryOperator<String> change) {
         return new CommandResult(code, change.apply(stdout), change.apply(stderr), truncated);
+    }
+
+    /** Returns a copy with only as much of the standard output as a journal records. */
+    public CommandResult shorten() {
+        int excess = stdout.length() - MAX_RECORDED_CHARACTERS;
+        return excess > 0 ? new CommandResult(code, stdout.substring(excess), stderr, true) : this;
     }
 
     /** Returns the lines of the standard output, followed by those of the standard error. */

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The arguments of a call. An argument that the callee does not read is an error, so that no option is ignored. */
@@ -88,5 +89,13 @@ final class Arguments {
 
     Arguments takeRest() {
         return new Arguments(takeAllPositional(), takeAllKeywords());
+    }
+
+    /** Joins arguments that are Jinja texts. */
+    String join() {
+        return Stream.concat(
+                        positional.stream().map(Object::toString),
+                        named.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue()))
+                .collect(Collectors.joining(", "));
     }
 }

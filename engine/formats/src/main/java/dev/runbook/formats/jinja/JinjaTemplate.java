@@ -22,6 +22,7 @@ public final class JinjaTemplate {
 
     private final Scalar source;
     private final boolean isVariable;
+    private final boolean isFile;
     private final List<Statement> body;
     private final List<Lexer.Token> tokens;
     private final int trailingNewlines;
@@ -31,6 +32,7 @@ public final class JinjaTemplate {
 
     private JinjaTemplate(Scalar written, boolean isVariable, boolean isExpression) {
         this.isVariable = isVariable;
+        isFile = !isVariable && !isExpression;
         var text = written.text();
 
         // Ansible does not pass a text without tags to Jinja, so such a text keeps its line endings.
@@ -58,7 +60,8 @@ public final class JinjaTemplate {
         return new JinjaTemplate(value, true, false);
     }
 
-    static JinjaTemplate parseExpression(Scalar expression) {
+    /** Parses one expression without braces. */
+    public static JinjaTemplate parseExpression(Scalar expression) {
         return new JinjaTemplate(expression, false, true);
     }
 
@@ -137,7 +140,7 @@ public final class JinjaTemplate {
         });
         Object result;
         try {
-            result = new Interpreter(source, isVariable, variables).run(body);
+            result = new Interpreter(source, isVariable, !isFile && trailingNewlines == 0, variables).run(body);
         } catch (JinjaException e) {
             if (e.kind() == JinjaException.Kind.LIMIT) {
                 exceededLimit = Optional.of(e);

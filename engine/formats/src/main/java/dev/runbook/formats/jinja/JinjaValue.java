@@ -3,6 +3,7 @@ package dev.runbook.formats.jinja;
 import dev.runbook.api.model.SecretText;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -32,6 +33,22 @@ public sealed interface JinjaValue {
         }
     }
 
+    /**
+     * A value that is known only during the run. An operation on it returns another deferred value.
+     *
+     * @param expression the Jinja expression that computes the value from the results of steps
+     */
+    record Deferred(String expression, Resolver resolver) implements JinjaValue {
+        /** Answers the questions about deferred values that an evaluation cannot leave open. */
+        public interface Resolver {
+            /** Returns the truth value with which the evaluation continues. */
+            boolean decide(String expression);
+
+            /** Returns the value that the expression has now, or throws a {@link JinjaException}. */
+            Object assume(String expression);
+        }
+    }
+
     /** A Python tuple, which never equals a list. */
     record Tuple(List<Object> items) implements JinjaValue {
         static Object of(Object... items) {
@@ -43,7 +60,13 @@ public sealed interface JinjaValue {
     record Range(List<Object> items) implements JinjaValue {}
 
     /** A macro, a built-in function or a bound method. */
-    record Callable(Function<Arguments, Object> body) implements JinjaValue {}
+    record Callable(Function<Arguments, Object> body) implements JinjaValue {
+        /** Creates a function that receives its positional and its named arguments. */
+        public static Callable of(BiFunction<List<Object>, Map<String, Object>, Object> function) {
+            return new Callable(
+                    arguments -> function.apply(arguments.takeAllPositional(), arguments.takeAllKeywords()));
+        }
+    }
 
     /** A namespace or the {@code loop} variable. */
     record Attributes(Map<Object, Object> values) implements JinjaValue {

@@ -14,6 +14,7 @@ import static dev.runbook.formats.jinja.Values.typeName;
 import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.formats.jinja.JinjaValue.Attributes;
 import dev.runbook.formats.jinja.JinjaValue.Callable;
+import dev.runbook.formats.jinja.JinjaValue.Deferred;
 import dev.runbook.formats.jinja.JinjaValue.Range;
 import dev.runbook.formats.jinja.JinjaValue.Secret;
 import dev.runbook.formats.jinja.JinjaValue.Tuple;
@@ -53,13 +54,21 @@ final class Members {
 
     /** Evaluates {@code owner.name}, which prefers a method to an entry. */
     static Object getAttribute(Object owner, String name) {
-        return findMethod(owner, name).orElseGet(() -> getItem(owner, name));
+        return owner instanceof Deferred(var expression, var resolver)
+                ? new Deferred(expression + "." + name, resolver)
+                : findMethod(owner, name).orElseGet(() -> getItem(owner, name));
     }
 
     /** Evaluates {@code owner[key]}, which prefers an entry to a method. */
     static Object getItem(Object owner, Object key) {
         if (owner instanceof Undefined) {
             return owner;
+        }
+        if (owner instanceof Deferred || key instanceof Deferred) {
+            return DeferredValues.apply(
+                    List.of(owner, key),
+                    texts -> texts.getFirst() + "[" + texts.getLast() + "]",
+                    values -> getItem(values.getFirst(), values.getLast()));
         }
         Values.asKey(key);
         if (key instanceof String name && !(owner instanceof Map<?, ?> map && map.containsKey(key))) {

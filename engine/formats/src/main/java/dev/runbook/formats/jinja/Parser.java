@@ -31,6 +31,7 @@ final class Parser {
     private final List<Token> tokens;
     private int index;
     private int depth;
+    private int loops;
 
     Parser(Scalar source, List<Token> tokens) {
         this.source = source;
@@ -75,7 +76,18 @@ final class Parser {
                 body.addAll(parseBlock("endfilter"));
                 yield new Statement.Output(filtered);
             }
-            case "include", "import", "from", "extends", "block", "call", "autoescape", "do", "break", "continue" ->
+            case "block" -> {
+                // Without "extends", a block prints its body. It sees the variables of a loop only if it is scoped.
+                var name = expectName();
+                if (loops > 0 && !isAt("scoped")) {
+                    throw locate(unsupported("a block in a loop without \"scoped\""), tag);
+                }
+                accept("scoped");
+                var body = parseBlock("endblock");
+                accept(name);
+                yield new Statement.With(List.of(), body);
+            }
+            case "include", "import", "from", "extends", "call", "autoescape", "do", "break", "continue" ->
                 throw locate(unsupported("the tag {% " + tag.text() + " %}"), tag);
             default -> throw locate(invalid("unexpected tag \"" + tag.text() + "\""), tag);
         };
@@ -117,7 +129,10 @@ final class Parser {
         if (isAt("recursive")) {
             throw locate(unsupported("a recursive loop"), peek());
         }
-        return new Statement.For(target, items, condition, parseBranch("endfor", "else"), parseElse("endfor"));
+        loops++;
+        var body = parseBranch("endfor", "else");
+        loops--;
+        return new Statement.For(target, items, condition, body, parseElse("endfor"));
     }
 
     private Statement parseSet() {

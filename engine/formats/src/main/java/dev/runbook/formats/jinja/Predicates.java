@@ -77,10 +77,26 @@ final class Predicates {
                             .matcher(EvaluationGuard.addCheckpoints(toText(value)));
                     return name.equals("match") ? matcher.lookingAt() : matcher.find();
                 };
+            case "changed", "change", "failed", "failure", "skipped", "skip" ->
+                (value, _) ->
+                        readFlag(value, name.startsWith("c") ? "changed" : name.startsWith("f") ? "failed" : "skipped");
+            case "succeeded", "success", "successful" -> (value, _) -> !isTrue(readFlag(value, "failed"));
             case "version", "version_compare" -> Predicates::compareVersions;
             default -> null;
         };
         return Optional.ofNullable(test);
+    }
+
+    /** Returns the name of a test that can follow {@code is}. Only {@code select} accepts the operators. */
+    static String toWord(String name) {
+        return Map.of("==", "eq", "!=", "ne", "<", "lt", "<=", "le", ">", "gt", ">=", "ge")
+                .getOrDefault(name, name);
+    }
+
+    /** Reads a flag from the registered result of a task. */
+    private static Object readFlag(Object result, String flag) {
+        return Filters.applyFilter(
+                "default", LazyMap.lookUp(Values.asMap(result), flag), new Arguments(List.of(false), Map.of()));
     }
 
     private static boolean isSame(Object value, Arguments arguments) {

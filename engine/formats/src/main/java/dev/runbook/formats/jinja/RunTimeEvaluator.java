@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -112,5 +113,17 @@ public record RunTimeEvaluator(Function<RunTimeExpression.ResultField, CommandRe
             return Attributes.of(key -> lookUp(name + "." + key, values));
         }
         return values.getOrDefault(name, Undefined.of(name));
+    }
+
+    /**
+     * Evaluates an expression over results such as {@code status_3.stdout}. Throws a {@link JinjaException}.
+     *
+     * @param fields returns a field of a result, given both names
+     */
+    public static Object evaluate(String expression, Set<String> names, BiFunction<String, String, Object> fields) {
+        return JinjaTemplate.parseExpression(YamlDocument.createStringScalar("", expression))
+                .evaluate(name -> names.contains(name)
+                        ? Attributes.of(field -> fields.apply(name, field.toString()))
+                        : Undefined.of(name));
     }
 }

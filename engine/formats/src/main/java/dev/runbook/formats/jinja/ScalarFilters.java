@@ -14,7 +14,9 @@ import dev.runbook.formats.jinja.JinjaValue.Secret;
 import dev.runbook.formats.jinja.JinjaValue.Undefined;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -33,6 +35,17 @@ final class ScalarFilters {
                     var fallback = arguments.take("default_value", "");
                     boolean replacesFalse = arguments.takeFlag("boolean");
                     return value instanceof Undefined || (replacesFalse && !isTrue(value)) ? fallback : value;
+                };
+            case "type_debug" ->
+                (value, _) -> switch (value) {
+                    case String _ -> "str";
+                    case Long _ -> "int";
+                    case Double _ -> "float";
+                    case Boolean _ -> "bool";
+                    case List<?> _ -> "list";
+                    case Map<?, ?> _ -> "dict";
+                    case JinjaValue.None _ -> "NoneType";
+                    default -> throw Values.createTypeError("a plain value", value);
                 };
             case "mandatory" ->
                 (value, arguments) -> {

@@ -10,8 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Tracks secrets through a template. A plan stores only the name of a secret. The name of a computed secret is the
@@ -68,12 +66,7 @@ final class SecretValues {
         if (!(result instanceof String || result instanceof Number)) {
             throw createMisuseError();
         }
-        var sources = arguments.map(SecretValues::formatExpression);
-        var list = Stream.concat(
-                        sources.takeAllPositional().stream().map(Object::toString),
-                        sources.takeAllKeywords().entrySet().stream()
-                                .map(entry -> entry.getKey() + "=" + entry.getValue()))
-                .collect(Collectors.joining(", "));
+        var list = arguments.map(SecretValues::formatExpression).join();
         return Secret.named(
                 formatExpression(input) + " | " + name + (list.isEmpty() ? "" : "(" + list + ")"), () -> result);
     }

@@ -48,7 +48,7 @@ public final class TemplateChecker {
             STRING, Members.parseNames("""
                 string lower upper capitalize title trim replace format indent comment quote basename dirname join
                 urlencode b64encode b64decode hash md5 sha1 checksum regex_replace regex_escape to_json to_nice_json
-                to_yaml to_nice_yaml
+                to_yaml to_nice_yaml type_debug
                 """),
             INTEGER, Members.parseNames("length count"),
             BOOLEAN, Members.parseNames("bool"),

@@ -7,6 +7,7 @@ import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.formats.jinja.JinjaValue.Attributes;
 import dev.runbook.formats.jinja.JinjaValue.Callable;
+import dev.runbook.formats.jinja.JinjaValue.Deferred;
 import dev.runbook.formats.jinja.JinjaValue.Range;
 import dev.runbook.formats.jinja.JinjaValue.Secret;
 import dev.runbook.formats.jinja.JinjaValue.Tuple;
@@ -75,6 +76,9 @@ public final class Values {
 
     static String typeName(Object value) {
         return switch (value) {
+            case Deferred _ ->
+                throw new JinjaException(
+                        JinjaException.Kind.DEFERRED, "the result of an earlier task cannot be used in this way");
             case Tuple _ -> "a tuple";
             case Range _ -> "a range";
             case Callable _ -> "a function";
@@ -83,7 +87,7 @@ public final class Values {
         };
     }
 
-    static boolean isTrue(Object value) {
+    public static boolean isTrue(Object value) {
         return switch (requireDefined(value)) {
             case Boolean flag -> flag;
             case Number number -> number.doubleValue() != 0;
@@ -91,6 +95,7 @@ public final class Values {
             case Map<?, ?> map -> !map.isEmpty();
             case List<?> _, Tuple _, Range _ -> !toList(value).isEmpty();
             case Secret secret -> isTrue(secret.value().get());
+            case Deferred(var expression, var resolver) -> resolver.decide(expression);
             default -> value != NONE;
         };
     }
@@ -110,7 +115,7 @@ public final class Values {
     }
 
     /** Returns a new list of the values that a loop over the given value visits. */
-    static List<Object> toList(Object value) {
+    public static List<Object> toList(Object value) {
         EvaluationGuard.checkpoint();
         return new ArrayList<>(
                 switch (value) {
@@ -120,6 +125,7 @@ public final class Values {
                     case Map<?, ?> map -> map.keySet();
                     case String text ->
                         text.codePoints().mapToObj(Character::toString).toList();
+                    case Deferred _ -> toList(DeferredValues.assumeAll(value));
                     default -> throw createTypeError("a list", value);
                 });
     }
@@ -201,6 +207,9 @@ public final class Values {
     static boolean areEqual(Object left, Object right) {
         requireDefined(left);
         requireDefined(right);
+        if (left instanceof Deferred || right instanceof Deferred) {
+            return isTrue(Operators.applyComparison("==", left, right));
+        }
         if (left instanceof Secret || right instanceof Secret) {
             return areEqual(SecretValues.reveal(left), SecretValues.reveal(right));
         }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param workingDirectory the absolute directory against which relative paths are resolved
  * @param home the absolute directory that replaces {@code ~}
  * @param user the local login name, used for hosts without {@code ansible_user}
- * @param ansible the environment variables that Ansible reads, by name
+ * @param ansible the environment variables, for Ansible's settings and the lookup {@code env}
  * @param identities the age identities, which are also used for SOPS
  * @param shippedRunbooks the absolute directory of the runbooks that can be included by name
  */
@@ -91,5 +91,11 @@ public record InvocationEnvironment(
             return home.resolve(path.substring(Math.min(2, path.length()))).normalize();
         }
         return workingDirectory.resolve(path).normalize();
+    }
+
+    /** Omits the environment variables, which may contain secrets. */
+    @Override
+    public String toString() {
+        return user + " in " + workingDirectory;
     }
 }

@@ -30,6 +30,8 @@ record ParameterEvaluator(ExpressionScope scope, InvocationEnvironment environme
             case ParameterValue.ExpressionParameter computed -> evaluateExpression(computed);
             case ParameterValue.TemplateFileParameter file ->
                 bind(file.path()).flatMap(path -> render(file, (Path) path));
+            case ParameterValue.HostParameters(var records) ->
+                Optional.ofNullable(records.get(scope.host().name()));
             case ParameterValue.OptionalParameter(var inner) -> bind(inner).map(Optional::of);
             case ParameterValue.ListParameter(var items) ->
                 evaluateAllParameters(items).map(List::copyOf);

@@ -334,7 +334,7 @@ record ParameterReader(
         return Optional.empty();
     }
 
-    private ParameterValue readDefault(ParameterSchema.ParameterField field) {
+    ParameterValue readDefault(ParameterSchema.ParameterField field) {
         if (field.defaultValue().isEmpty()) {
             return new ParameterValue.ConstantParameter(createEmptyValue(field.shape()));
         }

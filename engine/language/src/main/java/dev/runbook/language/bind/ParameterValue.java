@@ -33,6 +33,9 @@ sealed interface ParameterValue {
     /** A mapping parameter that combines several mappings. A later mapping overrides the keys of earlier mappings. */
     record MergedMapParameter(List<ParameterValue> mappings) implements ParameterValue {}
 
+    /** The parameter records of an Ansible task, by host. */
+    record HostParameters(Map<String, ? extends Record> records) implements ParameterValue {}
+
     /** An optional value that is computed from an expression. */
     record OptionalParameter(ParameterValue value) implements ParameterValue {}
 
@@ -54,6 +57,7 @@ sealed interface ParameterValue {
             case MergedMapParameter(var mappings) -> mappings.stream().flatMap(ParameterValue::streamReferences);
             case TemplateFileParameter file ->
                 Stream.concat(file.path().streamReferences(), file.fileReferences().stream());
+            case HostParameters _ -> Stream.of("vars.inventory_hostname");
             case OptionalParameter(var value) -> value.streamReferences();
             case RecordParameter(var shape, var components, var position) ->
                 components.stream().flatMap(ParameterValue::streamReferences);

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Partially evaluates step parameters, so that step types can inspect them before hosts are selected. */
 record StaticParameterConverter(Map<String, Object> inputs) {
@@ -37,12 +38,18 @@ record StaticParameterConverter(Map<String, Object> inputs) {
         return slot instanceof ParameterValue.RecordParameter fields ? fields.components() : List.of();
     }
 
-    private RawStepParameter convert(ParameterValue slot) {
+    RawStepParameter convert(ParameterValue slot) {
         return switch (slot) {
             case ParameterValue.ConstantParameter(var value) -> convertConstant(value);
             case ParameterValue.ExpressionParameter(var template, var shape) -> convertExpression(template);
             case ParameterValue.TemplateFileParameter file ->
                 new RawStepParameter.ExpressionValue("", file.references());
+            case ParameterValue.HostParameters(var records) ->
+                records.values().stream()
+                        .distinct()
+                        .map(StaticParameterConverter::convertConstant)
+                        .reduce(StaticParameterConverter::keepCommonParts)
+                        .orElseThrow();
             case ParameterValue.OptionalParameter(var inner) -> convert(inner);
             case ParameterValue.ListParameter(var items) ->
                 new RawStepParameter.ListValue(
@@ -56,6 +63,18 @@ record StaticParameterConverter(Map<String, Object> inputs) {
                 new RawStepParameter.ExpressionValue("", merged.references());
             case ParameterValue.RecordParameter built -> convertFields(built.shape(), built);
         };
+    }
+
+    private static RawStepParameter keepCommonParts(RawStepParameter first, RawStepParameter second) {
+        if (first instanceof RawStepParameter.MappingValue(var fields)
+                && second instanceof RawStepParameter.MappingValue) {
+            var common = new LinkedHashMap<>(fields);
+            common.replaceAll((name, value) -> keepCommonParts(value, second.field(name)));
+            return new RawStepParameter.MappingValue(common);
+        }
+        return first.equals(second)
+                ? first
+                : new RawStepParameter.ExpressionValue("", Set.of("vars.inventory_hostname"));
     }
 
     private static RawStepParameter convertConstant(Object value) {

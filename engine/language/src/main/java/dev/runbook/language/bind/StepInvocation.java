@@ -14,6 +14,7 @@ import dev.runbook.formats.yaml.YamlValue.Sequence;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.expression.ExpressionScope;
 import dev.runbook.language.expression.ParameterBindingResult;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,18 @@ public final class StepInvocation<P extends Record> {
         this.parameters = parameters;
         this.entry = entry;
         this.environment = environment;
+    }
+
+    /** Creates an invocation whose parameters have been evaluated for each host. {@code key} gives its position. */
+    public static <P extends Record> StepInvocation<P> ofValues(
+            StepType<P> type, Map<String, ? extends Record> parameters, Scalar key) {
+        var root = Path.of("").toAbsolutePath();
+        return new StepInvocation<>(
+                type,
+                type::declarePreAndPostconditions,
+                new ParameterValue.HostParameters(parameters),
+                new MappingEntry(key, key),
+                new InvocationEnvironment(root, root, ""));
     }
 
     public StepType<P> type() {
@@ -103,8 +116,10 @@ public final class StepInvocation<P extends Record> {
 
     /** Returns the step parameters, evaluated as far as possible before host facts are gathered. */
     public RawStepParameter resolveStaticParameters(Map<String, Object> inputs) {
-        return new StaticParameterConverter(inputs)
-                .convertFields(ParameterSchemaFactory.ofRecord(type.parameters()), parameters);
+        var converter = new StaticParameterConverter(inputs);
+        return parameters instanceof ParameterValue.HostParameters
+                ? converter.convert(parameters)
+                : converter.convertFields(ParameterSchemaFactory.ofRecord(type.parameters()), parameters);
     }
 
     /** Returns the step's preconditions and effects, as far as they are known before facts are gathered. */

@@ -1,6 +1,8 @@
 package dev.runbook.language.bind;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.RenderedTemplate;
+import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepType;
@@ -15,6 +17,7 @@ import dev.runbook.language.expression.ExpressionType;
 import dev.runbook.language.expression.VariableDefinition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -96,6 +99,34 @@ public final class StepParameterBinder {
                         .orElseGet(EvaluationResult.MissingValue::new);
             case Object value -> new EvaluationResult.EvaluatedValue(value);
         };
+    }
+
+    /**
+     * Creates a parameter record from evaluated values, which must include every required parameter. Returns empty after
+     * reporting an error.
+     */
+    public Optional<Record> convertParameters(StepType<?> type, Map<String, Object> values, SourcePosition position) {
+        var shape = ParameterSchemaFactory.ofRecord(type.parameters());
+        var reader = new ParameterReader(Optional.empty(), 0, environment, type.name(), problems);
+        var components = new ArrayList<Object>();
+        for (var field : shape.fields()) {
+            var value = values.get(field.name());
+            var converter = new ValueConverter(
+                    environment,
+                    position,
+                    problem -> problems.accept(problem.withSummary(field.name() + ": " + problem.summary())));
+            (value == null
+                            ? ParameterReader.getConstantValue(reader.readDefault(field))
+                            : value instanceof RenderedTemplate
+                                    ? Optional.of(value)
+                                    : converter.convert(value, field.shape()))
+                    .ifPresent(components::add);
+        }
+        return components.size() < shape.fields().size()
+                ? Optional.empty()
+                : new ValueConverter(environment, position, problems)
+                        .constructRecord(shape, components, Optional.empty())
+                        .map(Record.class::cast);
     }
 
     /** Converts a YAML value without expressions to the given type. Returns empty after reporting an error. */

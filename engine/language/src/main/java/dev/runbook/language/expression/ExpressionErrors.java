@@ -172,7 +172,7 @@ public final class ExpressionErrors {
                         prefix + summary,
                         "define the variable in the inventory or under \"vars\", or add a fallback such as"
                                 + " `| default('')`");
-            case UNSUPPORTED ->
+            case UNSUPPORTED, DEFERRED ->
                 Problem.at(
                         position,
                         "jinja-unsupported",

@@ -12,7 +12,6 @@ import dev.runbook.inventory.HostVariables;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -38,7 +37,7 @@ final class JinjaContext {
         this.scope = scope;
         this.usage = usage;
         variables = new HostVariables(
-                declarations.index().inventory(), scope.host(), name -> findOverride(name, declarations, scope, usage));
+                declarations.index().inventory(), scope.host(), name -> declarations.findValue(name, scope, usage));
     }
 
     /** Returns the value of a variable, of a qualified name or of a prefix of qualified names. */
@@ -59,16 +58,6 @@ final class JinjaContext {
                                 "set the input, or add a fallback such as `| default('')`"))
                         : result,
                 usage);
-    }
-
-    private static Optional<Object> findOverride(
-            String name, VariableDeclarations declarations, ExpressionScope scope, SourcePosition usage) {
-        return declarations.findVariable(name).flatMap(declared -> {
-            var result = declarations.definitionOf(declared).evaluate(scope, usage);
-            return result instanceof EvaluationResult.MissingValue && declared.startsWith("inputs.")
-                    ? Optional.empty()
-                    : Optional.of(toValue(result, usage));
-        });
     }
 
     /**

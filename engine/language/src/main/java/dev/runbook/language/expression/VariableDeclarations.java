@@ -1,5 +1,6 @@
 package dev.runbook.language.expression;
 
+import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.ValueType;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,5 +67,15 @@ public record VariableDeclarations(
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the Jinja value of the variable or else the input that a bare name refers to. Throws a JinjaException. */
+    public Optional<Object> findValue(String name, ExpressionScope scope, SourcePosition usage) {
+        return findVariable(name).flatMap(declared -> {
+            var result = definitionOf(declared).evaluate(scope, usage);
+            return result instanceof EvaluationResult.MissingValue && declared.startsWith("inputs.")
+                    ? Optional.empty()
+                    : Optional.of(JinjaContext.toValue(result, usage));
+        });
     }
 }

@@ -61,7 +61,8 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
                 step.rollsBack(),
                 step.question(),
                 step.barrier(),
-                step.triggers());
+                step.triggers(),
+                step.guards());
     }
 
     private static Map<String, List<Action>> mapActions(

@@ -6,6 +6,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.formats.text.ProblemFormatter;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunPlan;
+import dev.runbook.runtime.journal.StepGuard;
 import dev.runbook.runtime.plan.Plan;
 import dev.runbook.runtime.plan.PlannedStep;
 import java.time.Instant;
@@ -40,6 +41,8 @@ public final class PlanJournalConverter {
         var actions = step.findSkipReason().isEmpty() ? step.actionsByHost() : Map.<String, List<Action>>of();
         var triggers = new HashMap<String, List<HandlerTrigger>>();
         step.hosts().forEach((host, plan) -> plan.triggers().ifPresent(found -> triggers.put(host, found)));
+        var guards = new HashMap<String, StepGuard>();
+        step.hosts().forEach((host, plan) -> plan.guard().ifPresent(found -> guards.put(host, found)));
         return new RunPlan.Step(
                 step.index(),
                 step.name(),
@@ -50,7 +53,8 @@ public final class PlanJournalConverter {
                 step.rollsBack(),
                 step.question(),
                 step.barrier(),
-                triggers.isEmpty() ? Optional.empty() : Optional.of(triggers));
+                triggers.isEmpty() ? Optional.empty() : Optional.of(triggers),
+                guards.isEmpty() ? Optional.empty() : Optional.of(guards));
     }
 
     private static List<RunEvent.FileEdit> collectFileEdits(Plan plan) {

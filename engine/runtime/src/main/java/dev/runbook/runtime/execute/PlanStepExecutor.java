@@ -255,7 +255,13 @@ final class PlanStepExecutor {
     }
 
     private Map<String, StopCause> executeStep(RunPlan.Step step) {
-        var pending = beginStep(step);
+        var guarded = listActiveHosts();
+        guarded.retainAll(step.actions().keySet());
+        var decisions = new GuardEvaluator(fleet, log.state(), claim.run()).decide(step, guarded);
+        if (!decisions.failures().isEmpty()) {
+            return new TreeMap<>(decisions.failures());
+        }
+        var pending = beginStep(step, decisions.skipped());
         recordStepStartOnHosts(List.of(step));
         droppedHosts.forEach(host -> {
             var left = pending.remove(host);
@@ -329,7 +335,7 @@ final class PlanStepExecutor {
     }
 
     /** Writes the actions that a step is about to execute to the journal, and returns the pending actions by host. */
-    private Map<String, List<PendingAction>> beginStep(RunPlan.Step step) {
+    private Map<String, List<PendingAction>> beginStep(RunPlan.Step step, Map<String, ActionResult> skipped) {
         var before = Optional.ofNullable(log.state().steps().get(step.index()));
         if (before.isEmpty()) {
             log.write(step.toWriteAheadEvent(clock.instant()));
@@ -353,8 +359,9 @@ final class PlanStepExecutor {
             if (before.isPresent() && !repeated && !awaitsRunningCommand(host, hostActions)) {
                 hostActions = PendingAction.prependStaleChecks(step.index(), state, host, hostActions);
             }
-            if (log.state().skipsHandler(step, host)) {
-                hostActions = skipHandler(host, hostActions);
+            var skipResult = skipped.get(host);
+            if (skipResult != null) {
+                hostActions = skipActions(host, hostActions, skipResult);
             }
             if (!hostActions.isEmpty()) {
                 pending.put(host, hostActions);
@@ -367,14 +374,14 @@ final class PlanStepExecutor {
         return pending;
     }
 
-    /** Marks a handler's actions as unchanged. Returns the actions that the rollback of another step relies on. */
-    private List<PendingAction> skipHandler(String host, List<PendingAction> actions) {
+    /** Marks the actions of a skipped step as unchanged. Returns the actions that the rollback of another step relies on. */
+    private List<PendingAction> skipActions(String host, List<PendingAction> actions, ActionResult result) {
         var remaining = new ArrayList<PendingAction>();
         for (var each : actions) {
             if (each.action().hasEffect(Effect.RecordsState.class)) {
                 remaining.add(each);
             } else {
-                log.write(each.toActionEndedEvent(clock.instant(), host, ActionResult.UnchangedResult.NOT_NOTIFIED));
+                log.write(each.toActionEndedEvent(clock.instant(), host, result));
             }
         }
         return remaining;

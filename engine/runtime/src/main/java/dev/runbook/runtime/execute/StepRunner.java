@@ -1,7 +1,9 @@
 package dev.runbook.runtime.execute;
 
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.journal.RunEvent;
@@ -207,7 +209,8 @@ final class StepRunner {
             var activity = new HostProgressReporter(log.observer(), host, items, (index, result) -> {
                 log.throwIfLockLost(host, result);
                 var reconciled = ignoreFailureIfStepAllows(
-                        pending.get(index), adjustResultOfRetriedAction(pending.get(index), result));
+                        pending.get(index),
+                        adjustResultOfRetriedAction(pending.get(index), shortenOutput(pending.get(index), result)));
                 actionResults.add(reconciled);
                 results.accept(pending.get(index).toActionEndedEvent(clock.instant(), host, reconciled));
             });
@@ -236,18 +239,30 @@ final class StepRunner {
      */
     private ActionResult ignoreFailureIfStepAllows(PendingAction pending, ActionResult result) {
         var step = Optional.ofNullable(log.state().steps().get(pending.step())).orElseThrow();
-        if (result instanceof ActionResult.FailedResult(var failure, var took)
+        if ((result instanceof ActionResult.FailedResult || result instanceof ActionResult.PreconditionFailedResult)
                 && step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE)
                 && interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE) {
+            var failure = result.findFailure().orElseThrow();
             var lastLine = failure.stderr()
                     .lines()
                     .reduce((_, next) -> next)
                     .map(line -> ": " + line)
                     .orElse("");
             return new ActionResult.SuccessResult(
-                    took, Optional.of(ActionResult.SuccessResult.IGNORED_FAILURE + failure.summary() + lastLine));
+                    result.took(),
+                    Optional.of(ActionResult.SuccessResult.IGNORED_FAILURE + failure.summary() + lastLine));
         }
         return result;
+    }
+
+    /** The output of a command that a plan only describes is read by later steps, and may be a private file. */
+    private static ActionResult shortenOutput(PendingAction pending, ActionResult result) {
+        boolean isPrivate =
+                pending.action().streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::hidesOutput);
+        return result instanceof ActionResult.SuccessResult(var took, var note, var output)
+                ? new ActionResult.SuccessResult(
+                        took, note, output.filter(_ -> !isPrivate).map(CommandResult::shorten))
+                : result;
     }
 
     private static boolean isConnectionLost(List<ActionResult> actionResults) {

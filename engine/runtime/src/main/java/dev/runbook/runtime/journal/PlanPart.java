@@ -201,6 +201,7 @@ record PlanPart(
                 step.rollsBack(),
                 question,
                 step.barrier(),
-                step.triggers());
+                step.triggers(),
+                step.guards());
     }
 }

@@ -35,6 +35,7 @@ public record RunPlan(List<Step> steps) {
      *     a synchronization point
      * @param triggers for a handler, the steps of which one must have changed its host, by the host of the handler. A
      *     host without an entry runs its actions unconditionally.
+     * @param guards the conditions that decide instead, by host. The triggers then list the steps that a guard reads.
      */
     public record Step(
             int index,
@@ -46,7 +47,8 @@ public record RunPlan(List<Step> steps) {
             boolean rollsBack,
             Optional<ConfirmationPrompt> question,
             Optional<Integer> barrier,
-            Optional<Map<String, List<HandlerTrigger>>> triggers) {
+            Optional<Map<String, List<HandlerTrigger>>> triggers,
+            Optional<Map<String, StepGuard>> guards) {
         public Step(
                 int index,
                 String name,
@@ -57,13 +59,29 @@ public record RunPlan(List<Step> steps) {
                 boolean rollsBack,
                 Optional<ConfirmationPrompt> question,
                 Optional<Integer> barrier) {
-            this(index, name, type, roles, actions, commits, rollsBack, question, barrier, Optional.empty());
+            this(
+                    index,
+                    name,
+                    type,
+                    roles,
+                    actions,
+                    commits,
+                    rollsBack,
+                    question,
+                    barrier,
+                    Optional.empty(),
+                    Optional.empty());
         }
 
         public Step {
             roles = StepExecutionRole.copyOf(roles);
             actions = Collections.unmodifiableSortedMap(new TreeMap<>(actions));
+            guards = guards.map(byHost -> Collections.unmodifiableSortedMap(new TreeMap<>(byHost)));
             triggers = triggers.map(byHost -> Collections.unmodifiableSortedMap(new TreeMap<>(byHost)));
+        }
+
+        public Optional<StepGuard> findGuard(String host) {
+            return guards.map(byHost -> byHost.get(host));
         }
 
         /** Returns whether the step is a checkpoint and is not skipped by its {@code when} condition. */

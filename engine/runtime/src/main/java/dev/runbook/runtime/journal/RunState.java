@@ -123,7 +123,8 @@ public record RunState(
         return !triggers.isEmpty() && triggers.stream().allMatch(this::hasChangedNothing);
     }
 
-    private boolean hasChangedNothing(HandlerTrigger trigger) {
+    /** Returns whether a finished step found nothing to change on a host, or skipped it. */
+    public boolean hasChangedNothing(HandlerTrigger trigger) {
         var step = steps.get(trigger.step());
         if (step == null) {
             return false;

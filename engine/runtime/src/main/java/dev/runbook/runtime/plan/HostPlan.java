@@ -1,8 +1,11 @@
 package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.HandlerTrigger;
+import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.step.StepPlan.FileDiff;
+import dev.runbook.runtime.journal.StepGuard;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,9 +16,14 @@ import java.util.SequencedMap;
  * The plan for one step on one host. If the step has no actions there, {@code notes} explains why.
  *
  * @param triggers present for a handler whose actions run only if one of these steps turns out to change its host
+ * @param guard the condition over those steps that decides instead
  */
 public record HostPlan(
-        List<Action> actions, List<String> notes, List<FileDiff> diffs, Optional<List<HandlerTrigger>> triggers) {
+        List<Action> actions,
+        List<String> notes,
+        List<FileDiff> diffs,
+        Optional<List<HandlerTrigger>> triggers,
+        Optional<StepGuard> guard) {
     /** The plan for a host on which the step's {@code when} condition is false. */
     static final HostPlan CONDITION_FALSE =
             new HostPlan(List.of(), List.of("skipped: the `when` condition is false on this host"), List.of());
@@ -24,7 +32,7 @@ public record HostPlan(
     static final HostPlan NOT_NOTIFIED = new HostPlan(List.of(), List.of("not notified"), List.of());
 
     public HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs) {
-        this(actions, notes, diffs, Optional.empty());
+        this(actions, notes, diffs, Optional.empty(), Optional.empty());
     }
 
     public HostPlan {
@@ -39,6 +47,15 @@ public record HostPlan(
         diffs.forEach(diff ->
                 masked.computeIfAbsent(diff.path(), _ -> new ArrayList<>()).addAll(UnifiedDiff.render(diff)));
         return masked;
+    }
+
+    /** Returns whether the step changes a host that is in the given state, whatever the run finds there. */
+    boolean isCertainToChange(PredictedHostState before) {
+        var changes = actions.stream().filter(HostPlan::notifiesHandlers).toList();
+        return triggers.isEmpty()
+                && !changes.isEmpty()
+                && (changes.stream().anyMatch(action -> action.hasEffect(Effect.RunsCommand.class))
+                        || (!diffs.isEmpty() && before.hasReliableFiles()));
     }
 
     /** Returns whether an action notifies the handlers of its step if it changes the host. An upload only prepares a change. */

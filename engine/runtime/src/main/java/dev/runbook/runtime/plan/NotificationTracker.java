@@ -1,6 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.language.HandlerCall;
@@ -44,11 +43,7 @@ final class NotificationTracker {
             var actions =
                     plan.actions().stream().filter(HostPlan::notifiesHandlers).toList();
             if (scope != null && !actions.isEmpty()) {
-                boolean isCertain = plan.triggers().isEmpty()
-                        && (actions.stream().anyMatch(action -> action.hasEffect(Effect.RunsCommand.class))
-                                || (!plan.diffs().isEmpty()
-                                        && Objects.requireNonNull(before.get(host))
-                                                .hasReliableFiles()));
+                boolean isCertain = plan.isCertainToChange(Objects.requireNonNull(before.get(host)));
                 var notified = scope.host().name();
                 changesByHost
                         .computeIfAbsent(notified, _ -> new ArrayList<>())
@@ -88,7 +83,8 @@ final class NotificationTracker {
                 plan.diffs(),
                 certain.isEmpty()
                         ? Optional.of(causes.stream().map(Change::trigger).toList())
-                        : Optional.empty());
+                        : Optional.empty(),
+                Optional.empty());
     }
 
     private static String describe(List<Change> changes, String conjunction) {

@@ -106,13 +106,15 @@ public record PlannedStep(
 
     public PlannedStep withActions(String host, List<Action> actions) {
         var changed = new LinkedHashMap<>(hosts);
-        changed.computeIfPresent(host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers()));
+        changed.computeIfPresent(
+                host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers(), plan.guard()));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 
     PlannedStep withoutDiffs() {
         var changed = new LinkedHashMap<>(hosts);
-        changed.replaceAll((_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of(), plan.triggers()));
+        changed.replaceAll(
+                (_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of(), plan.triggers(), plan.guard()));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 
@@ -124,7 +126,8 @@ public record PlannedStep(
                         plan.actions(),
                         Stream.concat(plan.notes().stream(), Stream.of(note)).toList(),
                         plan.diffs(),
-                        plan.triggers()));
+                        plan.triggers(),
+                        plan.guard()));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 

@@ -1,6 +1,8 @@
 package dev.runbook.runtime.plan;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.PredictedHostState;
@@ -29,9 +31,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Plans every step on every host, based on the state that the earlier steps are predicted to leave. */
 public final class Planner {
@@ -69,6 +73,7 @@ public final class Planner {
 
     private final CommandOutputRegistrar results = new CommandOutputRegistrar();
     private final NotificationTracker notifications = new NotificationTracker();
+    private final GuardPlanner guards = new GuardPlanner();
     private final List<Problem> problems = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
 
@@ -142,6 +147,7 @@ public final class Planner {
                 applyRules(step, part, nodes);
                 steps.add(part);
                 notifications.recordChanges(step, part, scopes, nodes);
+                guards.recordResults(step, part, scopes, nodes);
             }
             if (steps.size() > MAX_STEPS) {
                 reportProblem(Problem.at(
@@ -159,12 +165,30 @@ public final class Planner {
         if (problems.stream().anyMatch(Problem::isError)) {
             return new PlanningResult.RejectedPlan(deduplicateProblems());
         }
+        warnAboutTasksWithoutUndo(steps);
         var scheduled = new RollbackRestartScheduler(steps, facts, run, this::reportProblem).deferRollbackRestarts();
         var plan = new Plan(run, loaded.runbook().name(), scheduled, facts, problems);
         for (var rule : rules) {
             plan = rule.completePlan(plan);
         }
         return new PlanningResult.SuccessfulPlan(plan);
+    }
+
+    private void warnAboutTasksWithoutUndo(List<PlannedStep> steps) {
+        var names = steps.stream()
+                .filter(step -> step.streamForwardActions()
+                        .anyMatch(action -> action.hasEffect(Effect.RunsCommand.class)
+                                && action.rollbackStrategy() instanceof RollbackStrategy.PermanentChange))
+                .map(step -> (step.index() + 1) + " (" + step.name() + ")")
+                .toList();
+        if (!names.isEmpty()) {
+            reportProblem(Problem.onCommandLine(
+                            "no-undo",
+                            "these steps are irreversible, so a rollback leaves their changes in place: "
+                                    + String.join(", ", names),
+                            "if a command changes nothing, set `changed_when: false` on its task")
+                    .asWarning());
+        }
     }
 
     private void applyRules(Step step, PlannedStep planned, Map<String, PredictedHostState> nodes) {
@@ -346,7 +370,7 @@ public final class Planner {
         // to a skipped host.
         var names = List.copyOf(scopes.keySet());
         for (var each : scopes.entrySet()) {
-            commits |= planOnHost(step, index, names, each.getKey(), each.getValue(), plans);
+            commits |= planWithGuard(step, index, names, each.getKey(), each.getValue(), plans);
             var causes = step.runOnce()
                     ? notified.values().stream().flatMap(List::stream).toList()
                     : notified.getOrDefault(each.getValue().host().name(), List.of());
@@ -391,6 +415,37 @@ public final class Planner {
                         questions.getFirst().limit()));
     }
 
+    private boolean planWithGuard(
+            Step step, int index, List<String> names, String host, ExpressionScope scope, Map<String, HostPlan> plans) {
+        var task = GuardPlanner.findTask(step, scope);
+        switch (task.map(guards::decide).orElseGet(GuardPlanner.Decision.Runs::new)) {
+            case GuardPlanner.Decision.Skipped(var plan) -> plans.put(host, plan);
+            case GuardPlanner.Decision.Runs() -> {
+                boolean commits = planOnHost(step, index, names, host, scope, plans);
+                if (task.isPresent()
+                        && step.onFailure() == Step.FailurePolicy.CONTINUE
+                        && changesHost(plans.get(host))) {
+                    states.computeIfPresent(host, (_, state) -> state.withUnpredictableChanges());
+                }
+                return commits;
+            }
+            case GuardPlanner.Decision.Open open -> {
+                // The guard may be what keeps the step from failing, so the host decides. Later steps cannot rely on
+                // the step, and their diffs start from the state before it.
+                var before = Objects.requireNonNull(states.get(host));
+                states.put(host, before.withUnpredictableChanges());
+                var _ = planOnHost(step, index, names, host, scope, plans);
+                plans.computeIfPresent(host, (_, plan) -> open.applyTo(plan));
+                states.put(host, changesHost(plans.get(host)) ? before.withUnpredictableChanges() : before);
+            }
+        }
+        return false;
+    }
+
+    private static boolean changesHost(@Nullable HostPlan plan) {
+        return plan != null && plan.actions().stream().anyMatch(Action::changesHostState);
+    }
+
     private boolean planOnHost(
             Step step, int index, List<String> names, String host, ExpressionScope scope, Map<String, HostPlan> plans) {
         var context = new StepContext(
@@ -418,6 +473,14 @@ public final class Planner {
                                     .withHint("check the inventory and the hosts of the step at " + step.position()
                                             + ". To skip such hosts, add `if_present: true` to the step")));
                 }
+                yield false;
+            }
+            case StepPlan.PlanningFailure(var causes)
+            when step.onFailure() == Step.FailurePolicy.CONTINUE
+                    && GuardPlanner.findTask(step, scope).isPresent() -> {
+                var note = "fails, and the task ignores errors: "
+                        + causes.getFirst().summary();
+                plans.put(host, new HostPlan(List.of(), List.of(note), List.of()));
                 yield false;
             }
             case StepPlan.PlanningFailure(var causes) -> {

@@ -118,7 +118,8 @@ public final class PlanFormatter {
                         undo.equals(RunCommandAction.NO_UNDO_COMMAND)
                                 ? "  (undone by restoring the saved files)"
                                 : "  (undone by `" + CommandText.formatCommandLine(undo) + "`)";
-                    case CommandSideEffect.IrreversibleSideEffect() -> "  (cannot be undone)";
+                    case CommandSideEffect.IrreversibleSideEffect _, CommandSideEffect.PermanentSideEffect _ ->
+                        "  (cannot be undone)";
                 };
     }
 

@@ -30,6 +30,8 @@ record CommandResultEvaluator(RemoteShellNode node, RemoteShellSession shell, Sh
                             .describeFailureIfConditionIsFalse(assertion)
                             .map(violation -> ActionResultParser.createFailedResult(violation, watch))
                             .orElseGet(() -> new ActionResult.SuccessResult(watch.elapsed()));
+                case ControllerEvaluatedAction.Fail(var _, var message) ->
+                    ActionResultParser.createFailedResult(evaluator.renderTemplate(message), watch);
                 case ControllerEvaluatedAction.PrintMessage(var message) ->
                     new ActionResult.SuccessResult(watch.elapsed(), Optional.of(evaluator.renderTemplate(message)));
             };

@@ -62,7 +62,7 @@ rb_evaluate_result() {
 # Prints the exit status, a line break, the standard output, a NUL byte and the standard error. The standard output is
 # limited to one byte more than CommandResult.MAX_STDOUT_BYTES, so that the controller can detect truncation.
 rb_format_result() {
-    printf '%s\n' "$rb_exit_status" && rb_print_masked /dev/fd/7 32769 && printf '\000' && rb_print_masked /dev/fd/8 4096
+    printf '%s\n' "$rb_exit_status" && rb_print_masked /dev/fd/7 1048577 && printf '\000' && rb_print_masked /dev/fd/8 4096
 }
 
 rb_print_masked() { # file maximum-bytes

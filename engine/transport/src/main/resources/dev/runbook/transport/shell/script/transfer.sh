@@ -250,7 +250,7 @@ rb_download_url() { # path algorithm digest destination name-in-directory second
     shift 8
     rb_sum=
     if [ -f "$rb_destination" ] && [ -r "$rb_destination" ]; then rb_compute_digest "$rb_algorithm" "$rb_destination"; fi
-    if [ "$rb_sum" = "$rb_digest" ]; then
+    if [ -n "$rb_digest" ] && [ "$rb_sum" = "$rb_digest" ]; then
         cat -- "$rb_destination" >"$rb_upload.part"
     else
         rb_has_command curl || rb_refuse "curl is not installed on this host. Install it in an earlier step"
@@ -264,7 +264,7 @@ $rb_config
 CONFIG
     fi
     rb_compute_digest "$rb_algorithm" "$rb_upload.part"
-    [ "$rb_sum" = "$rb_digest" ] ||
+    [ "$rb_sum" = "${rb_digest:-$rb_sum}" ] ||
         rb_fail "the download has the checksum $rb_algorithm:$rb_sum, but the step expects $rb_algorithm:$rb_digest." \
             "Check that \`url\` and \`checksum\` are for the same version and architecture"
     rb_rename "$rb_upload.part" "$rb_upload"

@@ -1,0 +1,269 @@
+package dev.runbook.playbooks;
+
+import dev.runbook.api.action.CommandOptions;
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
+import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.ShellArgumentSplitter;
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.formats.jinja.DeferredValues;
+import dev.runbook.formats.jinja.JinjaException;
+import dev.runbook.formats.jinja.JinjaValue;
+import dev.runbook.formats.jinja.Values;
+import dev.runbook.language.expression.ExpressionErrors;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The modules that run a command or read from a host. Their results can be registered. */
+record CommandModules(TaskScope scope, ModuleArguments arguments) {
+    /** Ansible sets no limit, but a run must not wait forever. */
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
+
+    private static final String RESULT = Outcome.Command.RESULT;
+    private static final String JSON = "(" + RESULT + ".stdout | from_json)";
+    private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)|\\$\\{(\\w+)}|^~(?=/|$)|[^$]+|\\$");
+
+    /** The programs that cannot change a host with any arguments, and the read-only uses of some others. */
+    private static final Pattern READ_ONLY =
+            Pattern.compile("(?s)(/usr)?(/s?bin/)?(\\[|test|true|false|echo|cat|head|tail|e?grep"
+                    + "|cut|tr|wc|ls|stat|readlink|realpath|basename|dirname|id|whoami|getent|uname|nproc|df|which|command -v"
+                    + "|dpkg-query|dpkg (-[lsL]|--print-architecture)|apt-cache (policy|show|madison)|lsb_release|findmnt|pgrep"
+                    + "|(md5|sha1|sha256|sha512)sum|systemctl (is-[a-z-]+|show|status|list-[a-z-]+))( .*)?"
+                    + "|hostname( -[fsdiI])?");
+
+    private static final Pattern VERSION_QUERY = Pattern.compile("[\\w.-]+ (--version|-version|version|-v|-V)");
+
+    Optional<Outcome> find(String module) {
+        return Optional.ofNullable(
+                switch (module) {
+                    case "command", "shell", "raw" -> createCommand(!module.equals("command"));
+                    case "stat" -> {
+                        var path = arguments
+                                .alias("path", "dest", "name")
+                                .alias("checksum_algorithm", "checksum", "checksum_algo")
+                                .takeText("path");
+                        var algorithm =
+                                arguments.ignore("get_mime", "get_attributes").takeText("checksum_algorithm", "sha1");
+                        yield createRead(
+                                "read the status of " + path,
+                                Map.of("stat", JSON),
+                                Map.of(),
+                                "stat",
+                                path,
+                                arguments.takeFlag("follow", false) ? "-L" : "",
+                                arguments.takeFlag("get_checksum", true) ? algorithm : "");
+                    }
+                    case "slurp" -> {
+                        var path = arguments.alias("src", "path").takeText("src");
+                        var fields = Map.of(
+                                "content",
+                                RESULT + ".stdout",
+                                "encoding",
+                                "'base64'",
+                                "source",
+                                DeferredValues.format(path));
+                        yield createRead("read " + path, fields, Map.of(), "slurp", path);
+                    }
+                    case "find" -> createSearch();
+                    case "package_facts" -> {
+                        arguments.ignore("manager", "strategy");
+                        yield createRead("list the packages", Map.of(), Map.of("packages", JSON), "packages");
+                    }
+                    case "service_facts" ->
+                        createRead("list the services", Map.of(), Map.of("services", JSON), "services");
+                    case "getent" -> {
+                        var database = arguments.takeText("database");
+                        yield createRead(
+                                "read the database " + database,
+                                Map.of(),
+                                Map.of("getent_" + database, JSON),
+                                "getent",
+                                database,
+                                arguments.takeText("key", ""),
+                                arguments.takeText("split", database.matches("passwd|group|g?shadow") ? ":" : " "),
+                                String.valueOf(arguments.takeFlag("fail_key", true)));
+                    }
+                    default -> null;
+                });
+    }
+
+    private Outcome createSearch() {
+        var paths =
+                splitList(arguments.alias("paths", "name", "path").take("paths").orElse(List.of()));
+        var patterns = splitList(
+                arguments.alias("patterns", "pattern").take("patterns").orElse("*"));
+        var type = Map.of("file", "f", "directory", "d", "link", "l", "any", "f,d,l,p,s,b,c")
+                .get(arguments.takeText("file_type", "file"));
+        if (type == null || paths.isEmpty() || !paths.stream().allMatch(path -> path.startsWith("/"))) {
+            throw new IllegalArgumentException(
+                    "find needs absolute `paths`, and file, directory, link or any as `file_type`");
+        }
+        var words = new ArrayList<>(paths);
+        words.addAll(List.of(
+                "-mindepth", "1", "-maxdepth", arguments.takeFlag("recurse", false) ? "999" : "1", "-type", type));
+        words.addAll(
+                arguments.takeFlag("hidden", false)
+                        ? List.of("(", "-false")
+                        : List.of("!", "-name", ".*", "(", "-false"));
+        patterns.forEach(pattern -> words.addAll(List.of("-o", "-name", pattern)));
+        words.add(")");
+        return createRead(
+                "list the files in " + String.join(", ", paths),
+                Map.of("files", JSON, "matched", "(" + JSON + " | length)"),
+                Map.of(),
+                "find",
+                words.toArray(String[]::new));
+    }
+
+    static List<String> splitList(Object value) {
+        return value instanceof List<?> items
+                ? items.stream().map(Values::toText).toList()
+                : List.of(Values.toText(value).split(",", -1));
+    }
+
+    private Outcome createRead(
+            String description, Map<String, String> fields, Map<String, String> facts, String script, String... words) {
+        var all = new HashMap<>(fields);
+        all.put("failed", "(" + RESULT + ".code != 0)");
+        var action = createReadAction(description, Optional.empty(), script, words);
+        return new Outcome.Command(action, Outcome.Preview.ALWAYS, false, all, facts, Optional.empty());
+    }
+
+    private static RunCommandAction createReadAction(
+            String description, Optional<String> directory, String script, String... words) {
+        var text =
+                ShellScript.of(CommandModules.class, script + ".sh").readText().replaceAll("(?m)^#.*\n", "");
+        return new RunCommandAction(
+                Stream.concat(Stream.of("sh", "-c", text, script), Stream.of(words))
+                        .toList(),
+                directory,
+                Duration.ofMinutes(10),
+                new CommandSideEffect.NoSideEffect(),
+                Optional.of(description),
+                Optional.of(CommandOptions.of(Map.of(), List.of(0))));
+    }
+
+    private Outcome createCommand(boolean usesShell) {
+        arguments.alias("cmd", FreeForm.TEXT).ignore("warn").ignoreIf("strip_empty_ends", "true");
+        var words = arguments.take("argv").map(Values::toList).map(CommandModules::splitList);
+        if (arguments.values().get("cmd") instanceof JinjaValue.Secret) {
+            throw JinjaException.of(
+                    JinjaException.Kind.SECRET,
+                    ExpressionErrors.createSecretMisuseProblem(scope.task.own().position()));
+        }
+        var line = words.isPresent() ? "" : arguments.takeText("cmd");
+        var shell = arguments.takeText("executable", "/bin/sh");
+        var argv = usesShell
+                ? List.of(shell, "-c", line)
+                : words.orElseGet(() -> ShellArgumentSplitter.splitCommandLine(line));
+        boolean declaresNoChange = TaskEvaluator.isLiterallyFalse(scope.task.find("changed_when"));
+        var preview = classify(usesShell ? line : String.join(" ", argv), usesShell, declaresNoChange);
+        if (!usesShell && arguments.takeFlag("expand_argument_vars", true)) {
+            argv = expandVariables(argv);
+        }
+        if (arguments.values().containsKey("stdin")) {
+            var input = arguments.takeText("stdin") + (arguments.takeFlag("stdin_add_newline", true) ? "\n" : "");
+            argv = prepend(List.of("sh", "-c", "printf %s \"$0\" | \"$@\"", input), argv);
+        }
+        var user = new TaskUser(scope).findOtherUser();
+        if (user.isPresent()) {
+            argv = prepend(List.of("/sbin/runuser", "-u", user.get(), "--"), argv);
+        }
+        var directory = Optional.of(arguments.takeText("chdir", ""))
+                .filter(text -> !text.isEmpty())
+                .or(() -> Optional.of(scope.play.directory.toString()).filter(_ -> new TaskUser(scope).isLocal()));
+        var creates = arguments.takeText("creates", "");
+        var removes = arguments.takeText("removes", "");
+        var action = new RunCommandAction(
+                argv,
+                directory,
+                TaskEvaluator.findTimeout(scope).orElse(DEFAULT_TIMEOUT),
+                switch (preview) {
+                    case ALWAYS, IF_ALLOWED -> new CommandSideEffect.NoSideEffect();
+                    case IF_NEEDED -> new CommandSideEffect.ReversibleSideEffect(RunCommandAction.NO_UNDO_COMMAND);
+                    case NEVER -> new CommandSideEffect.PermanentSideEffect();
+                },
+                Optional.of("run a command whose output is hidden")
+                        .filter(_ -> scope.findFlag("no_log").orElse(false)),
+                Optional.of(CommandOptions.of(TaskEvaluator.readEnvironment(scope), List.of(0))));
+        var fields = new HashMap<>(
+                Map.of("failed", "(" + RESULT + ".code != 0)", "cmd", DeferredValues.format(usesShell ? line : argv)));
+        // Ansible reports the error number of a missing program, where timeout(1) exits with 127.
+        fields.put(
+                "rc",
+                usesShell
+                        ? RESULT + ".code"
+                        : "(2 if %1$s.code == 127 and %1$s.stderr.startswith('timeout: ') else %1$s.code)"
+                                .formatted(RESULT));
+        for (var stream : List.of("stdout", "stderr")) {
+            fields.put(stream, RESULT + "." + stream);
+            fields.put(stream + "_lines", RESULT + "." + stream + ".splitlines()");
+        }
+        var skipCheck = Optional.of(createReadAction(
+                        "check whether " + (creates + " " + removes).strip() + " exists",
+                        directory,
+                        "creates",
+                        creates,
+                        removes))
+                .filter(_ -> !(creates + removes).isEmpty());
+        return new Outcome.Command(action, preview, true, fields, Map.of(), skipCheck);
+    }
+
+    private Outcome.Preview classify(String line, boolean usesShell, boolean declaresNoChange) {
+        var plain = line.strip().replaceAll("[12]?> ?(/dev/null|&[12])(?=\\s|$)", "");
+        boolean isReadOnly = usesShell
+                ? !plain.matches("(?s).*([<>`(]|(?<!&)&(?!&)).*")
+                        && Stream.of(plain.split("[|;&\n]+", -1))
+                                .map(String::strip)
+                                .allMatch(READ_ONLY.asMatchPredicate())
+                : READ_ONLY.matcher(plain).matches();
+        boolean isSafeInDryRun = scope.findFlag("check_mode").equals(Optional.of(false));
+        if (isReadOnly
+                || (declaresNoChange
+                        && isSafeInDryRun
+                        && VERSION_QUERY.matcher(plain).matches())) {
+            return scope.task.listInherited("environment").isEmpty()
+                    ? Outcome.Preview.ALWAYS
+                    : Outcome.Preview.IF_ALLOWED;
+        }
+        return !declaresNoChange
+                ? Outcome.Preview.NEVER
+                : isSafeInDryRun ? Outcome.Preview.IF_ALLOWED : Outcome.Preview.IF_NEEDED;
+    }
+
+    /** The command module expands environment variables and a leading tilde, and leaves an unknown variable as it is. */
+    private static List<String> expandVariables(List<String> argv) {
+        if (argv.stream().noneMatch(word -> word.matches("(?s)~(/.*)?|.*\\$\\{?[A-Za-z_].*"))) {
+            return argv;
+        }
+        var words = argv.stream()
+                .map(word -> word.isEmpty()
+                        ? "''"
+                        : VARIABLE.matcher(word).replaceAll(part -> {
+                            var name = part.group().equals("~") && part.start() == 0
+                                    ? "HOME"
+                                    : Objects.requireNonNullElse(
+                                            part.group(1), Objects.requireNonNullElse(part.group(2), ""));
+                            return Matcher.quoteReplacement(
+                                    name.matches("[A-Za-z_]\\w*")
+                                            ? "\"${" + name + "-\"\\"
+                                                    + part.group().replace("~", "$HOME") + "\"}\""
+                                            : CommandText.formatCommandLine(List.of(part.group())));
+                        }));
+        return List.of("sh", "-c", words.collect(Collectors.joining(" ", "exec ", "")));
+    }
+
+    private static List<String> prepend(List<String> wrapper, List<String> argv) {
+        return Stream.concat(wrapper.stream(), argv.stream()).toList();
+    }
+}

@@ -1,0 +1,62 @@
+package dev.runbook.playbooks;
+
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.model.RunTimeText;
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.api.step.StepType;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What one task does for one item on one host, after its arguments have been evaluated. */
+sealed interface Outcome {
+    record Skipped() implements Outcome {}
+
+    /** A task that needs no step. */
+    record Passed() implements Outcome {}
+
+    record Variables(Map<String, Object> values, boolean isFromFile) implements Outcome {}
+
+    record Include(Map<String, Object> arguments) implements Outcome {}
+
+    record Meta(String action) implements Outcome {}
+
+    record Message(RunTimeText text) implements Outcome {}
+
+    record Failure(RunTimeText text) implements Outcome {}
+
+    /** A step of a plugin. {@code flags} are the host's {@link ModuleArguments#flags} after the task. */
+    record Change(StepType<?> type, Record parameters, Set<String> flags) implements Outcome {}
+
+    /** A command that fills a cache on the controller before the plan is built. */
+    record Prefetch(RunCommandAction action) implements Outcome {}
+
+    /** Whether a command may run before the run starts, so that the plan can use its result. */
+    enum Preview {
+        /** The command is known to be read-only. */
+        ALWAYS,
+        /** The author has declared that the command is safe in a dry run. */
+        IF_ALLOWED,
+        /** The author has declared that the command changes nothing. It runs only if the plan needs its result. */
+        IF_NEEDED,
+        NEVER
+    }
+
+    /**
+     * A command on the host.
+     *
+     * @param fields the Jinja expression for each field of the registered result, with {@link #RESULT} for the result
+     * @param facts the same for the facts that the task sets
+     * @param skipCheck a command that prints a reason if this command must be skipped, for {@code creates} and {@code removes}
+     */
+    record Command(
+            RunCommandAction action,
+            Preview preview,
+            boolean reportsChange,
+            Map<String, String> fields,
+            Map<String, String> facts,
+            Optional<RunCommandAction> skipCheck)
+            implements Outcome {
+        static final String RESULT = "$RESULT";
+    }
+}

@@ -1,0 +1,201 @@
+package dev.runbook.playbooks;
+
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.formats.jinja.JinjaException;
+import dev.runbook.formats.yaml.YamlValue;
+import dev.runbook.formats.yaml.YamlValue.Mapping;
+import dev.runbook.formats.yaml.YamlValue.MappingEntry;
+import dev.runbook.formats.yaml.YamlValue.Scalar;
+import dev.runbook.formats.yaml.YamlValue.Sequence;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads the tasks and roles of a play, and follows their static imports. Methods throw {@link JinjaException}. */
+record PlayReader(Expansion expansion, Play play) {
+    private static final int MAX_DEPTH = 60;
+
+    /** Reads a list of tasks. An invalid task is reported and left out. */
+    List<PlayNode> readTasks(Optional<YamlValue> list, Task parent) {
+        if (parent.parents().size() > MAX_DEPTH) {
+            throw Refusals.create(
+                    "include-cycle",
+                    "the includes are nested more than " + MAX_DEPTH + " levels deep",
+                    "remove the cycle");
+        }
+        var nodes = new ArrayList<PlayNode>();
+        for (var item : Task.listItems(list.filter(value -> !(value instanceof Scalar scalar && scalar.isNull())))) {
+            expansion.reportFailures(
+                    item, () -> nodes.add(readTask(parent.createChild(Task.asMapping(item, "a task")))));
+        }
+        return nodes;
+    }
+
+    private PlayNode readTask(Task task) {
+        if (task.own().keys().contains("block")) {
+            return new PlayNode.Block(
+                    readTasks(task.find("block"), task),
+                    readTasks(task.find("rescue"), task),
+                    readTasks(task.find("always"), task));
+        }
+        var module = task.getModule();
+        if (module.equals("action") || module.equals("local_action")) {
+            return readTask(rewriteAction(task));
+        }
+        if (!module.equals("import_tasks") && !module.equals("import_role")) {
+            return new PlayNode.Single(task);
+        }
+        if (task.own().keys().stream().anyMatch(key -> key.equals("loop") || key.startsWith("with_"))) {
+            throw Refusals.create(
+                    "wrong-value", module + " cannot have a loop", "use " + module.replace("import", "include"));
+        }
+        var arguments = expansion.createStaticScope(task, play).evaluateArguments();
+        return module.equals("import_tasks")
+                ? new PlayNode.Block(readTaskFile(arguments, task, task))
+                : readIncludedRole(arguments, task, true);
+    }
+
+    /** Turns {@code action: MODULE ARGUMENTS} into the usual form. */
+    private static Task rewriteAction(Task task) {
+        var call = task.getCall();
+        var entries = new ArrayList<>(Task.without(task.own(), call.name()).entries());
+        if (call.value() instanceof Mapping mapping
+                && Task.find(mapping, "module").orElse(null) instanceof Scalar module) {
+            entries.add(new MappingEntry(module, Task.without(mapping, "module")));
+        } else if (call.value() instanceof Scalar text) {
+            var words = (text.text().strip() + " ").split("\\s", 2);
+            entries.add(new MappingEntry(text.withText(words[0]), FreeForm.createScalar(text, words[1])));
+        } else {
+            throw Refusals.invalid(call.value(), "an action must name a module");
+        }
+        if (call.name().equals("local_action")) {
+            entries.add(new MappingEntry(
+                    call.key().withText("delegate_to"), call.key().withText("localhost")));
+        }
+        return task.withKeys(new Mapping(task.own().position(), entries));
+    }
+
+    /** Reads the file that {@code include} names, as the children of {@code parent}. */
+    List<PlayNode> readTaskFile(ModuleArguments arguments, Task include, Task parent) {
+        var name = arguments.alias("file", FreeForm.TEXT).takeText("file");
+        TaskScope.requireNoneLeft(arguments);
+        return readTasks(Optional.of(expansion.files.read(expansion.files.locateTasks(name, include, play))), parent);
+    }
+
+    /** Reads the role of an {@code include_role} or {@code import_role} task. */
+    PlayNode.RoleRun readIncludedRole(ModuleArguments arguments, Task parent, boolean isStatic) {
+        var name = arguments.alias("name", "role").ignore("rolespec_validate").takeText("name");
+        boolean isPublic = arguments.takeFlag("public", isStatic);
+        boolean allowsDuplicates = arguments.takeFlag("allow_duplicates", true);
+        var files = new HashMap<String, String>();
+        for (var part : List.of("tasks", "vars", "defaults", "handlers")) {
+            arguments.take(part + "_from").ifPresent(file -> files.put(part, file.toString()));
+        }
+        TaskScope.requireNoneLeft(arguments);
+        var entry = Task.filter(parent.own(), "vars"::equals);
+        var node = readRole(
+                name, entry, files, parent, allowsDuplicates, isStatic ? play.roleHandlers : play.includedHandlers);
+        if (isPublic) {
+            play.roles.add(node.role());
+        }
+        return node;
+    }
+
+    /** Reads the entries under {@code roles} or {@code dependencies}. */
+    List<PlayNode.RoleRun> readRoles(Optional<YamlValue> list, Task parent, List<Task> handlers) {
+        var nodes = new ArrayList<PlayNode.RoleRun>();
+        for (var item : Task.listItems(list)) {
+            expansion.reportFailures(item, () -> {
+                var entry = item instanceof Mapping mapping ? mapping : new Mapping(item.position(), List.of());
+                var task = parent.createChild(
+                        Task.filter(entry, key -> Task.KEYWORDS.contains(key) && !key.equals("vars")));
+                var name = Task.find(entry, "role")
+                        .or(() -> Task.find(entry, "name"))
+                        .orElse(item);
+                nodes.add(readRole(
+                        expansion.createStaticScope(task, play).evaluateText(name),
+                        entry,
+                        Map.of(),
+                        task,
+                        false,
+                        handlers));
+            });
+        }
+        return nodes;
+    }
+
+    private PlayNode.RoleRun readRole(
+            String name,
+            Mapping entry,
+            Map<String, String> from,
+            Task parent,
+            boolean allowsDuplicates,
+            List<Task> handlers) {
+        var files = expansion.files;
+        var directory = files.locateRole(name, parent.findRole(), play);
+        if (parent.roles().size() > MAX_DEPTH / 2) {
+            throw Refusals.create("include-cycle", "the role " + name + " depends on itself", "remove the cycle");
+        }
+        Function<String, List<Path>> parts = part -> {
+            var found = files.listRoleFiles(directory.resolve(part), from.getOrDefault(part, "main"));
+            if (found.isEmpty() && from.containsKey(part)) {
+                throw Refusals.create(
+                        "file-missing", "the role " + name + " has no file " + part + "/" + from.get(part), "");
+            }
+            return found;
+        };
+        var meta = files.readVariables(parts.apply("meta"));
+        boolean repeats = allowsDuplicates
+                || (meta.get("allow_duplicates") instanceof Scalar flag && Boolean.TRUE.equals(flag.toJavaValue()));
+        var parameters = Task.filter(entry, key -> !Task.KEYWORDS.contains(key) && !key.equals("role"));
+        var identity = Stream.of(parameters, Task.filter(entry, Set.of("when", "tags", "vars")::contains))
+                .map(keys -> new TreeMap<>((Map<?, ?>) keys.toJavaValue()).toString())
+                .collect(Collectors.joining(" ", directory + " " + new TreeMap<>(from), ""));
+        var dependencies = new ArrayList<Role>();
+        var role = new Role(
+                parent.findRole()
+                        .flatMap(Role::findCollection)
+                        .filter(_ ->
+                                name.matches("\\w+") && directory.toString().contains("/ansible_collections/"))
+                        .map(collection -> collection + "." + name)
+                        .orElse(name.substring(name.lastIndexOf('/') + 1)),
+                directory,
+                files.readVariables(parts.apply("defaults")),
+                files.readVariables(parts.apply("vars")),
+                Task.readVariables(Optional.of(parameters)),
+                Task.readVariables(Task.find(entry, "vars")),
+                dependencies,
+                Optional.of(identity).filter(_ -> !repeats));
+        var inside = parent.withRole(role);
+        var required = readRoles(
+                Optional.ofNullable((YamlValue) meta.get("dependencies")).filter(Sequence.class::isInstance),
+                inside,
+                handlers);
+        required.forEach(each -> dependencies.add(each.role()));
+        // A handler inherits the variables of its role, but neither the condition nor the tags.
+        var forHandlers = inside.withKeys(Task.filter(inside.own(), key -> !key.equals("when") && !key.equals("tags")));
+        parts.apply("handlers")
+                .forEach(file -> addHandlers(readTasks(Optional.of(files.read(file)), forHandlers), handlers));
+        var tasks = new ArrayList<PlayNode>();
+        parts.apply("tasks").forEach(file -> tasks.addAll(readTasks(Optional.of(files.read(file)), inside)));
+        return new PlayNode.RoleRun(role, List.copyOf(required), tasks);
+    }
+
+    static void addHandlers(List<PlayNode> nodes, List<Task> handlers) {
+        for (var node : nodes) {
+            switch (node) {
+                case PlayNode.Single(var task) -> handlers.add(task);
+                case PlayNode.Block block -> addHandlers(block.tasks(), handlers);
+                case PlayNode.RoleRun _ -> throw Refusals.create("wrong-value", "a handler cannot import a role", "");
+            }
+        }
+    }
+}

@@ -1,0 +1,519 @@
+package dev.runbook.playbooks;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.CommandOptions;
+import dev.runbook.api.action.ControllerEvaluatedAction;
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.RunTimeText;
+import dev.runbook.formats.jinja.DeferredValues;
+import dev.runbook.formats.jinja.JinjaException;
+import dev.runbook.formats.jinja.JinjaValue;
+import dev.runbook.formats.yaml.YamlValue;
+import dev.runbook.inventory.InventoryHost;
+import dev.runbook.language.StepWhenCondition.TaskCondition.HostTask;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Expands one task on one host: evaluates it for each item, writes its steps, and records its result. */
+final class TaskRun {
+    /** A dynamic include that the host has reached under a condition. */
+    record Inclusion(Map<String, Object> arguments, Map<String, Object> loopVariables, Condition condition) {}
+
+    /** Every exit status and HTTP status, except those that mean a timeout or a cancellation. */
+    private static final List<Integer> ANY_STATUS = IntStream.range(0, 600)
+            .filter(code -> code != 124 && code != 137 && code != 143)
+            .boxed()
+            .toList();
+
+    private static final Map<Object, Object> SKIPPED =
+            Map.of("changed", false, "skipped", true, "skip_reason", "Conditional result was False");
+
+    final List<Inclusion> inclusions = new ArrayList<>();
+    final Map<String, List<Condition>> notifications = new LinkedHashMap<>();
+    final Map<String, Condition> metaActions = new LinkedHashMap<>();
+
+    private final Expansion expansion;
+    private final Branches branches;
+    private final Play play;
+    private final Task task;
+    private final HostState state;
+
+    /** The hosts that receive the task's variables. With {@code run_once}, these are all hosts of the batch. */
+    private final Collection<HostState> receivers;
+
+    private final boolean isRescued;
+    private final Optional<String> register;
+    private String name;
+    private Optional<InventoryHost> delegate = Optional.empty();
+
+    TaskRun(
+            Expansion expansion,
+            Play play,
+            Task task,
+            HostState state,
+            Collection<HostState> receivers,
+            boolean isRescued) {
+        this.expansion = expansion;
+        this.branches = expansion.branches;
+        this.play = play;
+        this.task = task;
+        this.state = state;
+        this.receivers = receivers;
+        this.isRescued = isRescued;
+        register = task.find("register").map(value -> String.valueOf(value.toJavaValue()));
+        name = task.describe();
+    }
+
+    private TaskScope createScope(Map<String, Object> locals) {
+        return new TaskScope(expansion, play, task, state, locals);
+    }
+
+    void run(Condition base) {
+        int failures = expansion.countFailures();
+        var results = new LinkedHashMap<Condition, Map<Object, Object>>();
+        if (!TaskLoop.hasLoop(task)) {
+            results.put(base, runItem(base, Map.of()));
+        } else {
+            for (var loop : explore(base, () -> new TaskLoop(createScope(Map.of())).listIterations())) {
+                results.put(
+                        loop.condition(),
+                        runItems(loop.condition(), loop.value().orElseThrow()));
+            }
+        }
+        var refused = Refusals.create(Refusals.FOLLOW_ON, "", "");
+        boolean hasFailed = expansion.countFailures() > failures || results.isEmpty();
+        register.ifPresent(variable -> assign(variable, base, hasFailed ? refused : branches.combine(results)));
+        if (hasFailed && task.getModule().equals("set_fact")) {
+            FreeForm.parse(task.getCall().value(), false).keySet().forEach(variable -> assign(variable, base, refused));
+        }
+    }
+
+    private void assign(String variable, Condition condition, Object value) {
+        receivers.forEach(host -> HostState.assign(host.variables, variable, condition, value));
+    }
+
+    private Map<Object, Object> runItems(Condition condition, List<Map<String, Object>> iterations) {
+        var items = new ArrayList<Map<Object, Object>>();
+        for (var locals : iterations) {
+            var result = new LinkedHashMap<>(runItem(condition, locals));
+            result.putAll(locals);
+            items.add(result);
+        }
+        var all = new LinkedHashMap<Object, Object>(Map.of("results", items));
+        for (var flag : List.of("changed", "failed", "skipped")) {
+            boolean needsAll = flag.equals("skipped");
+            var values = items.stream()
+                    .map(item -> item.getOrDefault(flag, false))
+                    .distinct()
+                    .toList();
+            var open = values.stream()
+                    .filter(JinjaValue.Deferred.class::isInstance)
+                    .map(TaskRun::formatFlag)
+                    .toList();
+            all.put(
+                    flag,
+                    values.contains(!needsAll)
+                            ? (Object) !needsAll
+                            : open.isEmpty()
+                                    ? (Object) needsAll
+                                    : branches.defer("(" + String.join(needsAll ? " and " : " or ", open) + ")"));
+        }
+        return all;
+    }
+
+    private static String formatFlag(Object value) {
+        return "(" + DeferredValues.format(value) + " | default(false))";
+    }
+
+    /** Returns the successful branches of an evaluation, and reports the others. */
+    private <T> List<Branches.Branch<T>> explore(Condition base, Supplier<T> evaluation) {
+        var found = branches.explore(base, evaluation);
+        for (var branch : found) {
+            branch.assumptions().forEach((condition, message) -> {
+                if (expansion.assumptions.add(condition)) {
+                    writeCheck(
+                            condition,
+                            "an earlier task has the result that the plan has used",
+                            RunTimeText.of(message));
+                }
+            });
+            branch.failure().ifPresent(failure -> {
+                if (branch.condition().isAlways() || !branches.isFalseNow(branch.condition())) {
+                    expansion.report(failure, task, state.name());
+                } else {
+                    // No host takes this branch now, so the task needs no support unless the run gets there.
+                    var message = "the plan has assumed that this task is skipped, because " + failure.reason();
+                    writeCheck(branch.condition(), "the task is skipped", RunTimeText.of(message));
+                }
+            });
+        }
+        return found.stream().filter(branch -> branch.value().isPresent()).toList();
+    }
+
+    private Map<Object, Object> runItem(Condition base, Map<String, Object> locals) {
+        name = new TaskLoop(createScope(locals)).describe(locals);
+        var results = new LinkedHashMap<Condition, Map<Object, Object>>();
+        for (var branch : explore(base, () -> new TaskEvaluator(createScope(locals)).evaluate())) {
+            var evaluation = branch.value().orElseThrow();
+            delegate = evaluation.delegate();
+            results.put(
+                    branch.condition(),
+                    evaluation.outcome() instanceof Outcome.Skipped
+                            ? SKIPPED
+                            : perform(evaluation, branch.condition(), locals));
+        }
+        return branches.combine(results);
+    }
+
+    private Map<Object, Object> perform(
+            TaskEvaluator.Evaluation evaluation, Condition condition, Map<String, Object> locals) {
+        state.executions.add(condition);
+        var result = new LinkedHashMap<Object, Object>(Map.of("changed", false, "failed", false));
+        var failureText = RunTimeText.of("the condition of `failed_when` is true");
+        switch (evaluation.outcome()) {
+            case Outcome.Skipped _, Outcome.Passed _ -> {}
+            case Outcome.Include(var arguments) -> inclusions.add(new Inclusion(arguments, locals, condition));
+            case Outcome.Meta(var action) -> metaActions.put(action, condition);
+            case Outcome.Variables(var values, var isFromFile) -> {
+                receivers.forEach(host -> values.forEach((variable, value) -> HostState.assign(
+                        isFromFile ? host.includedVariables : host.variables, variable, condition, value)));
+                if (!isFromFile) {
+                    result.put("ansible_facts", values);
+                }
+            }
+            case Outcome.Message(var text) ->
+                write(
+                        ActionStep.MESSAGE,
+                        new ControllerEvaluatedAction.PrintMessage(text),
+                        condition,
+                        describe(condition));
+            case Outcome.Failure(var text) -> {
+                result.put("failed", true);
+                failureText = text;
+            }
+            case Outcome.Prefetch(var action) -> expansion.prefetch(action, condition);
+            case Outcome.Change(var type, var parameters, var flags) -> {
+                // The run cannot tell a later task that such a step has failed, so only an unobserved failure is
+                // ignored.
+                boolean continues = register.isEmpty()
+                        && evaluation.notifications().isEmpty()
+                        && (evaluation.ignoresErrors() || TaskEvaluator.isLiterallyFalse(task.find("failed_when")));
+                var id = registerResult(() -> {
+                    throw new IllegalStateException("only a command has an output");
+                });
+                var kind =
+                        new StepWriter.Kind(type, delegate.map(InventoryHost::name), continues, evaluation.timeout());
+                expansion.writer.add(
+                        state.name(),
+                        new StepWriter.Entry(
+                                kind,
+                                name,
+                                parameters,
+                                toHostTask(id, condition, describe(condition), Optional.empty())));
+                state.moduleFlags.addAll(flags);
+                result.put("changed", branches.defer(id + ".changed"));
+            }
+            case Outcome.Command command -> {
+                return runCommand(command, evaluation, condition, locals);
+            }
+        }
+        applyKeywords(result, condition, locals);
+        finish(result, evaluation, condition, failureText);
+        return result;
+    }
+
+    private Map<Object, Object> runCommand(
+            Outcome.Command command, TaskEvaluator.Evaluation evaluation, Condition base, Map<String, Object> locals) {
+        var condition = base;
+        var results = new LinkedHashMap<Condition, Map<Object, Object>>();
+        if (command.skipCheck().isPresent()) {
+            var check = command.skipCheck().get();
+            var sample = createSample(check, Outcome.Preview.ALWAYS, base, false);
+            var id = registerResult(sample);
+            writeCommand(check, id, base, false, tryGet(sample));
+            var reason = branches.defer(id + ".stdout");
+            var skips = Condition.of(id + ".stdout");
+            results.put(
+                    base.and(skips),
+                    Map.of(
+                            "changed",
+                            false,
+                            "failed",
+                            false,
+                            "rc",
+                            0L,
+                            "stdout",
+                            reason,
+                            "stdout_lines",
+                            List.of(reason),
+                            "stderr",
+                            "",
+                            "stderr_lines",
+                            List.of()));
+            condition = base.and(skips.negate().orElseThrow());
+        }
+        boolean hasUntil =
+                task.find("until").isPresent() || task.find("retries").isPresent();
+        boolean toleratesFailure = evaluation.ignoresErrors() || isRescued;
+        boolean judgesResult =
+                toleratesFailure || hasUntil || task.find("failed_when").isPresent();
+        var action = judgesResult ? withOptions(command.action(), ANY_STATUS, Optional.empty()) : command.action();
+        var sample = createSample(
+                action,
+                command.preview(),
+                condition,
+                command.action().description().isPresent());
+        var id = registerResult(sample);
+        var result = new LinkedHashMap<Object, Object>();
+        command.fields()
+                .forEach((field, text) -> result.put(field, branches.defer(text.replace(Outcome.Command.RESULT, id))));
+        result.put("changed", command.reportsChange());
+        if (!judgesResult) {
+            result.put("failed", false);
+        }
+        for (var fact : command.facts().entrySet()) {
+            var value = branches.defer(fact.getValue().replace(Outcome.Command.RESULT, id));
+            for (var host : receivers) {
+                HostState.assign(host.moduleFacts, fact.getKey(), condition, value);
+            }
+            result.put("ansible_facts", Map.of(fact.getKey(), value));
+        }
+        // The command precedes the checks that its keywords add, but those keywords decide when it is repeated.
+        int position = expansion.writer.count(state.name());
+        applyKeywords(result, condition, locals);
+        if (hasUntil) {
+            action = addRetries(action, id, result, condition, locals);
+        }
+        boolean isEager = register.isPresent() || !command.facts().isEmpty();
+        expansion.writer.insertAt(position);
+        writeCommand(
+                action,
+                id,
+                condition,
+                hasUntil && toleratesFailure,
+                isEager && command.preview() != Outcome.Preview.IF_NEEDED ? tryGet(sample) : Optional.empty());
+        var text = DeferredValues.format("the task has failed with status ") + " ~ " + id + ".code ~ ': ' ~ " + id
+                + ".stderr";
+        finish(result, evaluation, condition, branches.toMessage(branches.defer(text)));
+        results.put(condition, result);
+        return branches.combine(results);
+    }
+
+    private RunCommandAction addRetries(
+            RunCommandAction action,
+            String id,
+            Map<Object, Object> result,
+            Condition condition,
+            Map<String, Object> locals) {
+        var failed = DeferredValues.format(result.getOrDefault("failed", false));
+        var until = task.find("until")
+                .map(value -> DeferredValues.format(evaluateFlag(value, result, condition, locals)))
+                .orElse("not " + failed);
+        if (until.contains(".changed")) {
+            throw Branches.createUnknownValueError("whether an earlier task has changed the host");
+        }
+        result.put("failed", branches.defer("(" + failed + " or not (" + until + "))"));
+        var scope = createScope(locals);
+        var policy = new CommandOptions.RetryPolicy(
+                TaskEvaluator.findNumber(scope, "retries").orElse(3),
+                Duration.ofSeconds(TaskEvaluator.findNumber(scope, "delay").orElse(5)),
+                Optional.of(branches.toRunTimeExpression("true if " + until + " else false", id)));
+        return withOptions(action, ANY_STATUS, Optional.of(policy));
+    }
+
+    private static RunCommandAction withOptions(
+            RunCommandAction action, List<Integer> codes, Optional<CommandOptions.RetryPolicy> retry) {
+        var options = action.options().orElseThrow();
+        return action.withOptions(new CommandOptions(
+                options.environment(),
+                codes.stream()
+                        .filter(code -> code < 256 || options.request().isPresent())
+                        .toList(),
+                options.repeatable() || retry.isPresent(),
+                false,
+                retry,
+                options.request(),
+                Optional.empty()));
+    }
+
+    /** Returns the result that a command has before the run. It is read at most once. */
+    private Supplier<CommandResult> createSample(
+            RunCommandAction action, Outcome.Preview preview, Condition condition, boolean isDescribed) {
+        var host = delegate.orElse(state.host);
+        var subject = "the output of " + describeTask();
+        boolean hidesOutput = task.findInherited("no_log").isPresent()
+                && !TaskEvaluator.isLiterallyFalse(task.findInherited("no_log"));
+        var read = new ArrayList<Optional<CommandResult>>();
+        return () -> {
+            if (preview == Outcome.Preview.NEVER
+                    || (read.isEmpty() && !condition.isAlways() && branches.isFalseNow(condition))) {
+                throw Branches.createUnknownValueError(subject);
+            }
+            if (preview != Outcome.Preview.ALWAYS && !hidesOutput) {
+                expansion.requireCommands(subject);
+            }
+            if (read.isEmpty() && !hidesOutput) {
+                read.add(expansion.read(host, action));
+            }
+            if (hidesOutput
+                    || read.getFirst()
+                            .filter(result -> isDescribed && result.stderr().equals("private"))
+                            .isPresent()) {
+                throw Refusals.create(
+                        "secret-use",
+                        "the plan would contain " + subject + ", which is private",
+                        "to pass a private file to another host, use a runbook's `copy` step with `src_host`");
+            }
+            return read.getFirst().orElseThrow(() -> Branches.createUnknownValueError(subject));
+        };
+    }
+
+    private static Optional<CommandResult> tryGet(Supplier<CommandResult> sample) {
+        try {
+            return Optional.of(sample.get());
+        } catch (JinjaException unavailable) {
+            return Optional.empty();
+        }
+    }
+
+    private void applyKeywords(Map<Object, Object> result, Condition condition, Map<String, Object> locals) {
+        for (var flag : List.of("changed", "failed")) {
+            task.find(flag + "_when")
+                    .ifPresent(value -> result.put(flag, evaluateFlag(value, result, condition, locals)));
+        }
+    }
+
+    /** Evaluates a keyword such as {@code changed_when}, which can use the task's own result. */
+    private Object evaluateFlag(
+            YamlValue value, Map<Object, Object> result, Condition base, Map<String, Object> locals) {
+        var all = new HashMap<>(locals);
+        register.ifPresent(variable -> all.put(variable, new LinkedHashMap<>(result)));
+        return explore(base, () -> createScope(all).holds(List.of(value))).stream()
+                .filter(branch -> branch.value().orElseThrow())
+                .map(branch -> new Condition(branch.condition().literals().stream()
+                        .filter(each -> !base.literals().contains(each))
+                        .toList()))
+                .map(holds -> holds.isAlways()
+                        ? (Object) true
+                        : branches.defer("(true if " + holds.toJinja() + " else false)"))
+                .findFirst()
+                .orElse(false);
+    }
+
+    /** Fails or notifies according to a result. */
+    private void finish(
+            Map<Object, Object> result,
+            TaskEvaluator.Evaluation evaluation,
+            Condition condition,
+            RunTimeText failureText) {
+        var failure = toCondition(result.getOrDefault("failed", false));
+        if (failure.isPresent() && !evaluation.ignoresErrors()) {
+            var failed = condition.and(failure.get());
+            if (isRescued) {
+                receivers.forEach(host -> host.failures.add(failed));
+            } else if (failed.isAlways()) {
+                expansion.report(Refusals.create("assertion-failed", failureText.toString(), ""), task, state.name());
+            } else {
+                writeCheck(failed, "the task succeeds", failureText);
+            }
+        }
+        var changed = toCondition(result.getOrDefault("changed", false))
+                .flatMap(holds -> HostState.exclude(holds, failure.stream().toList()));
+        // A skipped step changes nothing, so its own result is enough.
+        boolean isOwnResult = evaluation.outcome() instanceof Outcome.Change
+                && task.find("changed_when").isEmpty();
+        changed.ifPresent(holds -> evaluation
+                .notifications()
+                .forEach(topic -> notifications
+                        .computeIfAbsent(topic, _ -> new ArrayList<>())
+                        .add(isOwnResult ? holds : condition.and(holds))));
+    }
+
+    private static Optional<Condition> toCondition(Object flag) {
+        return flag instanceof JinjaValue.Deferred deferred
+                ? Optional.of(Condition.of(deferred.expression()))
+                : Optional.of(Condition.ALWAYS).filter(_ -> flag.equals(true));
+    }
+
+    private String describeTask() {
+        var position = task.own().position();
+        return "\"" + name + "\" (" + position.file() + ":" + position.line() + ")";
+    }
+
+    /** Describes a guard by the tasks that decide it, or else by the task's own condition. */
+    private String describe(Condition condition) {
+        var text = condition.toJinja();
+        var tasks = branches.listResults(text).values().stream()
+                .map(Branches.Result::task)
+                .distinct();
+        if (text.matches("\\(?(\\w+\\.changed( or )?)+\\)?")) {
+            return tasks.collect(Collectors.joining(" or ", "", " changes something"));
+        }
+        if (text.matches("not \\w+\\.stdout") && task.find("when").isEmpty()) {
+            return "the path of `creates` is missing, or that of `removes` exists";
+        }
+        var written = task.listInherited("when").stream()
+                .flatMap(YamlValue::streamScalars)
+                .map(scalar -> "`" + scalar.text().strip().replaceAll("\\s+", " ") + "`")
+                .collect(Collectors.joining(" and "));
+        return written.isEmpty()
+                ? tasks.collect(Collectors.joining(" and ", "the result of ", " calls for this step"))
+                : written;
+    }
+
+    private String registerResult(Supplier<CommandResult> sample) {
+        return branches.register(
+                register.filter(variable -> variable.matches("[A-Za-z_]\\w*")).orElse("task"),
+                new Branches.Result(describeTask(), delegate.orElse(state.host).name(), sample));
+    }
+
+    private static HostTask toHostTask(
+            String id, Condition condition, String description, Optional<CommandResult> sample) {
+        return new HostTask(
+                id,
+                Optional.of(condition).filter(holds -> !holds.isAlways()).map(Condition::toJinja),
+                description,
+                sample);
+    }
+
+    private void writeCommand(
+            RunCommandAction action,
+            String id,
+            Condition condition,
+            boolean continues,
+            Optional<CommandResult> sample) {
+        var named = action.withOptions(action.options().orElseThrow().withResultName(HostTask.toFileName(id)));
+        expansion.writer.add(
+                state.name(),
+                new StepWriter.Entry(
+                        new StepWriter.Kind(
+                                ActionStep.COMMAND, delegate.map(InventoryHost::name), continues, Optional.empty()),
+                        name,
+                        new ActionStep.Parameters(List.of(named)),
+                        toHostTask(id, condition, describe(condition), sample)));
+    }
+
+    private void writeCheck(Condition failed, String expectation, RunTimeText message) {
+        write(ActionStep.CHECK, new ControllerEvaluatedAction.Fail(expectation, message), failed, "");
+    }
+
+    private void write(ActionStep type, Action action, Condition condition, String description) {
+        expansion.writer.add(
+                state.name(),
+                new StepWriter.Entry(
+                        new StepWriter.Kind(type, Optional.empty(), false, Optional.empty()),
+                        name,
+                        new ActionStep.Parameters(List.of(action)),
+                        toHostTask("", condition, description, Optional.empty())));
+    }
+}

@@ -1,0 +1,131 @@
+package dev.runbook.runtime.plan;
+
+import dev.runbook.api.action.ControllerEvaluatedAction;
+import dev.runbook.api.action.HandlerTrigger;
+import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.RunTimeText;
+import dev.runbook.formats.jinja.JinjaException;
+import dev.runbook.language.Step;
+import dev.runbook.language.StepWhenCondition;
+import dev.runbook.language.StepWhenCondition.TaskCondition.HostTask;
+import dev.runbook.language.expression.ExpressionScope;
+import dev.runbook.runtime.journal.StepGuard;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Decides the guards of Ansible tasks as far as the plan can, and leaves the others to the run. */
+final class GuardPlanner {
+    private static final Pattern WORD = Pattern.compile("\\w+");
+
+    /** What the plan knows about the result of a step. */
+    private record Result(HandlerTrigger step, Optional<Boolean> hasChanged, Optional<CommandResult> sample) {}
+
+    /** What the plan knows about a guard. */
+    sealed interface Decision {
+        record Runs() implements Decision {}
+
+        /** The step is not needed. {@code plan} has a check if that rests on something that the run reads again. */
+        record Skipped(HostPlan plan) implements Decision {}
+
+        record Open(StepGuard guard, String description) implements Decision {
+            HostPlan applyTo(HostPlan plan) {
+                return plan.actions().isEmpty()
+                        ? plan
+                        : addGuard(plan, guard, description.isEmpty() ? "" : "runs only if " + description);
+            }
+        }
+    }
+
+    private final Map<String, Result> results = new HashMap<>();
+
+    static Optional<HostTask> findTask(Step step, ExpressionScope scope) {
+        return step.when().orElse(null) instanceof StepWhenCondition.TaskCondition(var hosts)
+                ? Optional.ofNullable(hosts.get(scope.host().name()))
+                : Optional.empty();
+    }
+
+    /** Records the results of a planned step, given the predicted state of the hosts before the step. */
+    void recordResults(
+            Step step,
+            PlannedStep planned,
+            Map<String, ExpressionScope> scopes,
+            Map<String, PredictedHostState> before) {
+        // A read on one host may see what an earlier step has done on another host.
+        boolean isUnchanged = before.values().stream().allMatch(PredictedHostState::hasInitialFiles);
+        planned.hosts()
+                .forEach((host, plan) -> Optional.ofNullable(scopes.get(host))
+                        .flatMap(scope -> findTask(step, scope))
+                        .ifPresent(task -> results.put(
+                                task.result(),
+                                new Result(
+                                        new HandlerTrigger(planned.index(), host),
+                                        plan.actions().stream().noneMatch(HostPlan::notifiesHandlers)
+                                                ? Optional.of(false)
+                                                : Optional.of(true)
+                                                        .filter(_ -> plan.isCertainToChange(
+                                                                Objects.requireNonNull(before.get(host)))),
+                                        task.sample().filter(_ -> isUnchanged)))));
+    }
+
+    Decision decide(HostTask task) {
+        if (task.guard().isEmpty()) {
+            return new Decision.Runs();
+        }
+        var steps = new HashMap<String, HandlerTrigger>();
+        WORD.matcher(task.guard().get())
+                .results()
+                .map(MatchResult::group)
+                .filter(results::containsKey)
+                .forEach(name -> steps.put(name, getResult(name).step()));
+        var guard = new StepGuard(task.guard().get(), steps);
+        var reads = new HashSet<String>();
+        boolean holds;
+        try {
+            holds = guard.holds(name -> getResult(name).hasChanged().orElseThrow(), name -> {
+                reads.add(name);
+                return getResult(name).sample().orElseThrow();
+            });
+        } catch (NoSuchElementException | JinjaException | IllegalArgumentException onlyTheRunCanTell) {
+            return new Decision.Open(guard, task.description());
+        }
+        if (holds) {
+            return reads.isEmpty() ? new Decision.Runs() : new Decision.Open(guard, task.description());
+        }
+        var note = task.description().isEmpty() ? "" : "skipped: this step runs only if " + task.description();
+        if (reads.isEmpty()) {
+            return new Decision.Skipped(
+                    new HostPlan(List.of(), List.of(note.isEmpty() ? "the check passes" : note), List.of()));
+        }
+        if (note.isEmpty()) {
+            // The step is itself a check.
+            return new Decision.Open(guard, "");
+        }
+        var check = new ControllerEvaluatedAction.Fail(
+                "the step is still not needed",
+                RunTimeText.of("the plan has skipped this step, but its condition is true now; plan again"));
+        return new Decision.Skipped(addGuard(new HostPlan(List.of(check), List.of(), List.of()), guard, note));
+    }
+
+    private Result getResult(String name) {
+        return Objects.requireNonNull(results.get(name));
+    }
+
+    private static HostPlan addGuard(HostPlan plan, StepGuard guard, String note) {
+        return new HostPlan(
+                plan.actions(),
+                Stream.concat(plan.notes().stream(), Stream.of(note).filter(text -> !text.isEmpty()))
+                        .toList(),
+                plan.diffs(),
+                Optional.of(List.copyOf(guard.results().values())),
+                Optional.of(guard));
+    }
+}
