@@ -10,6 +10,7 @@ inputs:
   to: {type: string, description: 'Local file to create. If the path ends with /, each run creates a new file in that directory'}
 
 steps:
+  - include: parts/compare-members.yml
   # The snapshot is taken from a follower to avoid adding load to the leader.
   - name: Take a snapshot
     snapshot:

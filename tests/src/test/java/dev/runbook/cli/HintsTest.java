@@ -58,6 +58,9 @@ class HintsTest {
             "--prefix",
             "--scope",
             "--add-age",
+            "--controllers",
+            "--etcd-prefix",
+            "--root-dir",
             "--patches",
             "--pod-manifest-path",
             "--clusterrole",
@@ -300,12 +303,12 @@ class HintsTest {
             + "|(?m:^)\\s*\"([a-z]+(?:-[a-z]+)+)\",\n|(?:CODE|MISSING|OPAQUE|NO_SAFETY_SNAPSHOT) = \"([a-z-]+)\"");
 
     /**
-     * Words that match the problem code pattern but are not problem codes: step types, binaries, groups and HTML
-     * attributes.
+     * Words that match the problem code pattern but are not problem codes: step types, binaries, groups, script
+     * arguments and HTML attributes.
      */
     private static final Set<String> FALSE_POSITIVES = Set.of("""
         action-failed aria-hidden aria-label aria-labelledby control-plane cri-dockerd data-name
-        docker-compose dumb-init kube-master lxc-execute lxc-start no-store raw-protobuf same-origin systemd-nspawn
+        docker-compose dumb-init kube-master lxc-execute lxc-start missing no-store raw-protobuf same-origin systemd-nspawn
         replace-member restore-lost-quorum temporary-cluster
         """.split("\\s"));
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.HostSideReplacement;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathAction.ExpectedPath;
 import dev.runbook.api.action.TransferAction;
@@ -129,6 +130,23 @@ public abstract class FileActionContract extends NodeContract {
         assertAlreadyDone(compensationFor(replace));
         assertThat(read(directory() + "/file")).isEqualTo("old\n");
         assertThat(exists(directory() + "/kept.before")).isFalse();
+    }
+
+    @Test
+    void replacesTextOnHostAndRollsBack() throws Exception {
+        var file = directory() + "/file";
+        createFile(file, "a: [o]*\nkey: [o]*\n\n");
+        assertThat(execute(PathAction.edit(file, new HostSideReplacement("renew", "other", "new")))
+                        .getLast()
+                        .toString())
+                .contains("has changed since the plan was created");
+        var replace = PathAction.edit(file, new HostSideReplacement("renew", "[o]*", "$n\\n"))
+                .retainingOriginalAt(directory() + "/kept");
+        assertDone(replace);
+        assertThat(read(file)).isEqualTo("a: $n\\n\nkey: [o]*\n\n");
+        assertThat(read(directory() + "/kept.before")).isEqualTo("a: [o]*\nkey: [o]*\n\n");
+        assertDone(compensationFor(replace));
+        assertThat(read(file)).isEqualTo("a: [o]*\nkey: [o]*\n\n");
     }
 
     @Test

@@ -40,11 +40,10 @@ public final class IniValueStep extends FileStepType<IniValueStep.Parameters> {
             }
             int start = lines.indexOf("[" + section + "]") + 1;
             var rest = lines.stream().skip(start).takeWhile(line -> !line.startsWith("["));
-            var entries = lines.subList(start, start + (int) rest.count());
-            var keys = entries.stream().map(line -> line.split("=", 2)[0].strip());
-            int index = keys.toList().indexOf(key);
+            var keys = rest.map(line -> line.split("=", 2)[0].strip()).toList();
+            var entries = lines.subList(start, start + keys.size());
             entries.removeIf(line -> line.split("=", 2)[0].strip().equals(key));
-            entries.add(Math.max(index, 0), key + " = " + value);
+            entries.add(Math.max(keys.indexOf(key), 0), key + " = " + value);
             return String.join("\n", lines) + "\n";
         }
     }

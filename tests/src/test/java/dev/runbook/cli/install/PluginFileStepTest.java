@@ -66,6 +66,21 @@ class PluginFileStepTest {
         }
     }
 
+    @Test
+    void rollbackReloadsAfterRestoringFile() throws IOException {
+        var inventory = LocalHostInventory.create(directory).toString();
+        Files.writeString(directory.resolve("disk/app.ini"), "[a]\nport = 80\n");
+        var reload = "[sh, -c, 'cat /var/lib/app.ini >>/var/lib/loaded']";
+        var runbook = writeRunbook(EDIT + """
+              - command: {argv: %s, undo: %s}
+              - command: {argv: ["false"], read_only: true}
+            """.formatted(reload, reload));
+
+        run("first", "apply", runbook, "-i", inventory, "--yes").expect(ExitCode.ROLLED_BACK);
+
+        assertThat(directory.resolve("disk/loaded")).hasContent("[a]\nport = 81\n[a]\nport = 80\n");
+    }
+
     private String writeRunbook(String steps) throws IOException {
         return Files.writeString(directory.resolve("runbook.yml"), "hosts: a\nsteps:\n" + steps)
                 .toString();

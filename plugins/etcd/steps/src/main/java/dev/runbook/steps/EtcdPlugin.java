@@ -1,5 +1,6 @@
 package dev.runbook.steps;
 
+import dev.runbook.api.action.HostSideReplacement;
 import dev.runbook.api.step.Plugin;
 import dev.runbook.api.step.StepType;
 import dev.runbook.controlplane.action.ControlPlaneAction;
@@ -7,7 +8,6 @@ import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.steps.backup.BackupPkiStep;
 import dev.runbook.steps.backup.RestoreDrillStep;
 import dev.runbook.steps.backup.SnapshotStep;
-import dev.runbook.steps.certificates.CertificateReplacement;
 import dev.runbook.steps.certificates.RenewCertificatesStep;
 import dev.runbook.steps.checks.PostRestoreCheckStep;
 import dev.runbook.steps.checks.PreflightStep;
@@ -112,6 +112,6 @@ public final class EtcdPlugin implements Plugin {
 
     @Override
     public List<Class<?>> storedTypes() {
-        return List.of(ControlPlaneAction.class, ControlPlaneProbe.class, CertificateReplacement.class);
+        return List.of(ControlPlaneAction.class, ControlPlaneProbe.class, HostSideReplacement.class);
     }
 }

@@ -7,6 +7,7 @@ import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.HostSideReplacement;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.Probe;
@@ -49,7 +50,8 @@ public sealed interface ActionExecution {
             case TransferAction.SendFile send -> new FileUploadExecution(send);
             case TransferAction.FetchFile fetch -> new FileDownloadExecution(fetch);
             case PathAction change
-            when change.goal() instanceof PathAction.Edit edit -> new FileEditExecution(change, edit);
+            when change.goal() instanceof PathAction.Edit edit && !(edit.edit() instanceof HostSideReplacement) ->
+                new FileEditExecution(change, edit);
             case TransferAction.RelayFile relay -> new FileRelayExecution(relay);
             case DeferredRestartAction deferred -> of(deferred.undo(), id);
             case RebootHost reboot -> new RebootExecution(reboot);

@@ -4,6 +4,7 @@ import static dev.runbook.transport.shell.script.ScriptArguments.computeSha256;
 import static dev.runbook.transport.shell.script.ScriptArguments.concatArguments;
 import static dev.runbook.transport.shell.script.ScriptArguments.normalizePath;
 
+import dev.runbook.api.action.HostSideReplacement;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.FileMode;
@@ -52,6 +53,8 @@ public record PathScriptRenderer(PathAction action, String record, Secrets secre
                         normalizePath(copy.source()),
                         copy.isSecret() ? "secret" : "public",
                         copy.sha256().orElse(""));
+            case PathAction.Edit(HostSideReplacement edit, var _) ->
+                renderCallWithAttributes("rb_replace_text", edit.current(), edit.replacement());
             // This query only reads the file. One byte more than the limit shows that the file is too large.
             case PathAction.Edit _ ->
                 List.of(

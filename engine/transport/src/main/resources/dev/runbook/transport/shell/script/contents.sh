@@ -183,6 +183,23 @@ rb_edit_file() { # record path mode uid gid public|secret old-sha256|missing bas
     rb_write_file "$1" "$rb_path" "$3" "$4" "$5" '' base64 "$8" "$9" "${10}"
 }
 
+# Edits a file without the controller. The content stays inside the shell and is never an argument of another process.
+rb_replace_text() { # record path mode uid gid text replacement
+    rb_begin_path_change "$1"
+    rb_open_source "$2"
+    rb_text=$(cat -- "$rb_source" && echo .)
+    rb_text=${rb_text%.}
+    case $rb_text in
+        *"$6"*) rb_new_text=${rb_text%%"$6"*}$7${rb_text#*"$6"} ;;
+        *"$7"*) rb_new_text=$rb_text ;;
+        *) rb_refuse "$2 has changed since the plan was created" ;;
+    esac
+    rb_old_sum=$(printf '%s' "$rb_text" | sha256sum)
+    rb_new_sum=$(printf '%s' "$rb_new_text" | sha256sum)
+    rb_edit_file "$1" "$2" "$3" "$4" "$5" public "${rb_old_sum%% *}" "$(printf '%s' "$rb_new_text" | base64)" \
+        "$(printf '%s' "$rb_new_text" | wc -c)" "${rb_new_sum%% *}"
+}
+
 # Undoes an edit and asks the controller to repeat it, if another program has changed the file.
 rb_require_edited_version() { # file
     [ -n "$rb_edited_sum" ] || return 0

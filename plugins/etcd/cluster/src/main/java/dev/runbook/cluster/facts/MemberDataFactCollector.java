@@ -3,7 +3,6 @@ package dev.runbook.cluster.facts;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.model.Sha256;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
@@ -65,7 +64,6 @@ public final class MemberDataFactCollector {
         var path = directory + "/member/snap/db";
         var database = openDatabase(path);
         long applied = decodeLong(database.readValue("meta", "consistent_index"));
-        var meta = database.metaPages();
         var segments = listMatchingNames(walDirectory, SEGMENT);
         if (segments.isEmpty()) {
             throw new IncompleteDataException("the WAL directory " + walDirectory + " contains no WAL files");
@@ -93,8 +91,7 @@ public final class MemberDataFactCollector {
                         segments.getLast(),
                         log.offset(),
                         HexFormat.of().formatHex(log.encodeHardStateWithLatestCommitIndex()),
-                        meta.length,
-                        HexFormat.of().formatHex(Sha256.newDigest().digest(meta))),
+                        database.metaBytes()),
                 Long.toHexString(log.memberId()),
                 Long.toHexString(log.clusterId()),
                 log.term(),

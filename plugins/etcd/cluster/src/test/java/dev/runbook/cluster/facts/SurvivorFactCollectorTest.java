@@ -29,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -191,6 +192,8 @@ class SurvivorFactCollectorTest {
             other.kill();
         }
         data = collectUsableData();
+        var database = Path.of(data.files().databasePath());
+        var before = Files.readAllBytes(database);
 
         try (var _ = LocalEtcd.start(
                 directory, "m1", "lost", peers, "t", "--heartbeat-interval=10", "--election-timeout=50")) {
@@ -200,7 +203,7 @@ class SurvivorFactCollectorTest {
                                     .collect()
                             instanceof MemberDataOnDisk.RecoverableData now
                     && now.files().end() > data.files().end()
-                    && !now.files().metaSha256().equals(data.files().metaSha256()))) {
+                    && !Arrays.equals(before, Files.readAllBytes(database)))) {
                 Thread.sleep(50);
             }
             assertThat(execute(

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -32,13 +31,11 @@ public final class RemoteBboltFile<E extends Exception> {
     }
 
     private final RangeReader<E> range;
-    private final byte[] head;
     private final MetaPage meta;
     private final Map<Long, BboltPage> pages = new HashMap<>();
 
-    private RemoteBboltFile(RangeReader<E> range, byte[] head, MetaPage meta) {
+    private RemoteBboltFile(RangeReader<E> range, MetaPage meta) {
         this.range = range;
-        this.head = head;
         this.meta = meta;
     }
 
@@ -46,15 +43,12 @@ public final class RemoteBboltFile<E extends Exception> {
         var head = range.fetch(0, HEAD_BYTES);
         var meta = MetaPage.findNewest(head)
                 .orElseThrow(() -> new CorruptPageException(0, 0, "the database file has no valid meta page"));
-        return new RemoteBboltFile<>(range, head, meta);
+        return new RemoteBboltFile<>(range, meta);
     }
 
-    /**
-     * Returns the raw bytes of both meta pages. Every transaction rewrites one meta page, so identical bytes mean that
-     * the database has not changed.
-     */
-    public byte[] metaPages() {
-        return Arrays.copyOf(head, 2 * meta.pageSize());
+    /** Returns the length of both meta pages in bytes. Every transaction rewrites one of these pages. */
+    public int metaBytes() {
+        return 2 * meta.pageSize();
     }
 
     /** Returns the value of a key in a bucket, or empty if the bucket or key does not exist. */
@@ -86,7 +80,9 @@ public final class RemoteBboltFile<E extends Exception> {
     public SequencedMap<String, byte[]> readBucketEntries(String bucket) throws E {
         var entries = new LinkedHashMap<String, byte[]>();
         visitEntries(bucket, new byte[0], (key, value) -> {
-            entries.put(new String(MappedMemoryReader.copyToByteArray(key), StandardCharsets.ISO_8859_1), MappedMemoryReader.copyToByteArray(value));
+            entries.put(
+                    new String(MappedMemoryReader.copyToByteArray(key), StandardCharsets.ISO_8859_1),
+                    MappedMemoryReader.copyToByteArray(value));
             return true;
         });
         return entries;

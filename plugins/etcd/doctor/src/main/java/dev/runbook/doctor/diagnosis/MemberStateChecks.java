@@ -11,6 +11,7 @@ import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.doctor.evidence.ServiceObservation.MemberFileFault;
 import dev.runbook.etcd.config.startup.EtcdFlags;
+import dev.runbook.etcd.copies.DataFingerprint;
 import dev.runbook.steps.rolling.MemberWithOutdatedVersion;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.EtcdServerBinary;
@@ -166,8 +167,15 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
     private Optional<Cause> checkEmptyMember() {
         return ClusterView.findRecoverableData(host)
                 .filter(data -> cluster.hasQuorum() && data.fingerprint().hasNeverStoredKey())
-                .flatMap(_ -> cluster.etcdLogOf(host).findLastMessage(CANNOT_FOLLOW))
-                .map(message -> describeLostData("the member has no data and cannot join", "etcd log: " + message));
+                .flatMap(data -> data.cluster()
+                        .flatMap(DataFingerprint::log)
+                        .filter(log -> data.committed() > log.index())
+                        .map(log -> "Its Raft log is committed up to index " + data.committed()
+                                + ", but the cluster is at index " + log.index() + ".")
+                        .or(() -> cluster.etcdLogOf(host)
+                                .findLastMessage(CANNOT_FOLLOW)
+                                .map(message -> "etcd log: " + message)))
+                .map(evidence -> describeLostData("the member has no data and cannot join", evidence));
     }
 
     /** Returns whether the member list lacks the host's member, or has given the host's peer URL to a new member. */

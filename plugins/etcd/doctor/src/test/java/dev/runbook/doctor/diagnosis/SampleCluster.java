@@ -302,7 +302,7 @@ final class SampleCluster {
     private static MemberDataOnDisk.RecoverableData createData(
             String host, String directory, String clusterId, long term, long index, long applied, long revision) {
         return new MemberDataOnDisk.RecoverableData(
-                new MemberDataFiles(directory, directory + "/member/wal", "0.wal", 0, "", 0, ""),
+                new MemberDataFiles(directory, directory + "/member/wal", "0.wal", 0, "", 0),
                 "a" + host.charAt(host.length() - 1),
                 clusterId,
                 term,

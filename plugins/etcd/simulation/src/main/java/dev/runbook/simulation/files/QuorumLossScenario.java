@@ -112,7 +112,7 @@ public final class QuorumLossScenario {
         long applied = live.revision() + 10;
         long index = applied + UNAPPLIED_WAL_ENTRIES;
         return new MemberDataOnDisk.RecoverableData(
-                new MemberDataFiles(directory, directory + "/member/wal", SEGMENT, 0, "", 0, ""),
+                new MemberDataFiles(directory, directory + "/member/wal", SEGMENT, 0, "", 0),
                 live.memberId(),
                 live.clusterId(),
                 2,

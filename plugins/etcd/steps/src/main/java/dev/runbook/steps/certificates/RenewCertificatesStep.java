@@ -1,6 +1,7 @@
 package dev.runbook.steps.certificates;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.HostSideReplacement;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
@@ -213,8 +214,10 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
                     + context.run().id();
             var edit = PathAction.edit(
                             file.path(),
-                            new CertificateReplacement(
-                                    file.path(), file.written(), file.renewal().orElseThrow()))
+                            new HostSideReplacement(
+                                    "install the renewed certificate",
+                                    file.written(),
+                                    file.renewal().orElseThrow()))
                     .retainingOriginalAt(actions.prepareWorkPath(directory, file.path()));
             actions.add(
                     expiring.contains(file.path())

@@ -101,7 +101,7 @@ class PlanHintsTest {
                         .apply(FactEdits.withUser("sre", 1000).apply(host));
         var facts = editAllHosts(STACKED, unreadableKey);
         var become = "set `ansible_become: true` for this host, or log in as root";
-        assertThat(findProblem(planSteps(facts, "- verify: {members: quorum}"), "no-quorum")
+        assertThat(findProblem(planSteps(facts, "- verify: {members: quorum}"), "no-member-reachable")
                         .next())
                 .isEqualTo(become);
         assertThat(findProblem(planSteps(facts, "- snapshot:"), "no-member-reachable")

@@ -10,9 +10,9 @@ import dev.runbook.controlplane.facts.FactEdits;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.controlplane.model.MemberDataFiles;
-import dev.runbook.steps.shared.LostQuorumGuard;
 import dev.runbook.etcd.copies.DataFingerprint;
 import dev.runbook.etcd.copies.SampledWrite;
+import dev.runbook.steps.shared.LostQuorumGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which surviving member's data is selected for recovery, and when recovery is rejected. */
 class SalvageTest {
-    private static final MemberDataFiles FILES = new MemberDataFiles(
-            "/var/lib/etcd/default", "/var/lib/etcd/default/member/wal", "0.wal", 1, "00", 8192, "");
+    private static final MemberDataFiles FILES =
+            new MemberDataFiles("/var/lib/etcd/default", "/var/lib/etcd/default/member/wal", "0.wal", 1, "00", 8192);
 
     private static final MemberDataOnDisk.RecoverableData BEHIND = new MemberDataOnDisk.RecoverableData(
             FILES,

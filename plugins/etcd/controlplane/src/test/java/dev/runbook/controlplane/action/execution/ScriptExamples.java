@@ -8,6 +8,7 @@ import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.ExtractionOptions;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.HostSideReplacement;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathAction.ExpectedPath;
 import dev.runbook.api.action.Probe;
@@ -92,7 +93,7 @@ final class ScriptExamples {
     private static final BackupTarget TARGET =
             new BackupTarget("s3://bucket/prod", "prod-20260101T000000Z-r1", "cp1", List.of(), Optional.empty());
     private static final MemberDataFiles MEMBER_FILES = new MemberDataFiles(
-            "/var/lib/etcd", "/var/wal", "0000000000000000-0000000000000000.wal", 4096, "0a00ff", 8192, "0".repeat(64));
+            "/var/lib/etcd", "/var/wal", "0000000000000000-0000000000000000.wal", 4096, "0a00ff", 8192);
     private static final RemoteTemporaryDirectory SCRATCH = new RemoteTemporaryDirectory("/var/lib", "r1");
 
     private ScriptExamples() {}
@@ -265,6 +266,7 @@ final class ScriptExamples {
                         .withAttributes(PRIVATE)
                         .keepingExisting(true),
                 PathAction.edit("/etc/b", new Append(TOKEN)),
+                PathAction.edit("/etc/b", new HostSideReplacement("renew", "old", "new")),
                 new FileAction.RestorePath("/run/flag"),
                 new FileAction.ArchiveRetainedPaths(List.of("1.1", "1.2", "2.1")),
                 new TransferAction.RelayFile(
