@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
-# Saves an etcd snapshot on the controller, verifies its checksum, and checks that all members have the same data.
+# Checks that all members have the same data, saves an etcd snapshot on the controller, and verifies its checksum.
 # The run does not change any host.
 #
 #   runbook apply backup -i inventory/prod.yml -e to=backup.db
@@ -10,12 +10,10 @@ inputs:
   to: {type: string, description: 'Local file to create. If the path ends with /, each run creates a new file in that directory'}
 
 steps:
+  - name: Compare the members
+    if_present: true
+    verify: {members: quorum}
   # The snapshot is taken from a follower to avoid adding load to the leader.
   - name: Take a snapshot
     snapshot:
       to: '{{ inputs.to + "etcd-" + run.id + ".db" if inputs.to.endswith("/") else inputs.to }}'
-  # The comparison runs last, so that the backup is saved even if the members differ.
-  - name: Compare the members
-    if_present: true
-    verify: {members: quorum}
-    timeout: 30s

@@ -22,19 +22,12 @@ import java.util.stream.Stream;
 public record BackupContinuity(List<Backup> backups) {
     public BackupContinuity {
         backups = backups.stream()
-                .filter(backup -> !backup.futureDated() && findSnapshot(backup).isPresent())
+                .filter(backup -> !backup.futureDated() && backup.findSnapshotContent().isPresent())
                 .toList();
     }
 
-    public static Optional<Snapshot> findSnapshot(Backup backup) {
-        return backup.snapshot()
-                .flatMap(BackupPart::parsedManifest)
-                .flatMap(manifest ->
-                        manifest.content() instanceof Snapshot snapshot ? Optional.of(snapshot) : Optional.empty());
-    }
-
     static Optional<List<BackupName>> readRecord(Backup backup) {
-        return findSnapshot(backup)
+        return backup.findSnapshotContent()
                 .flatMap(Snapshot::lacksWritesOf)
                 .map(names -> names.stream()
                         .flatMap(name -> BackupName.parse(name).stream())
@@ -42,7 +35,7 @@ public record BackupContinuity(List<Backup> backups) {
     }
 
     private static DataFingerprint toFingerprint(Backup backup) {
-        return findSnapshot(backup).orElseThrow().fingerprint();
+        return backup.findSnapshotContent().orElseThrow().fingerprint();
     }
 
     /** Returns the backups whose writes the newest backup may lack. Backups without a record are compared now. */

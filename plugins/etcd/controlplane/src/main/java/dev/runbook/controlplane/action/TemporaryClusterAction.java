@@ -129,11 +129,6 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
         public String describe() {
             return "disable etcd authentication in the temporary copy " + path;
         }
-
-        @Override
-        public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback();
-        }
     }
 
     /**

@@ -372,6 +372,19 @@ class DiagnoserTest {
         assertThat(findFirstStep(cluster).commands().getLast()).endsWith("apply rejoin -i prod.yml -e member=etcd3");
     }
 
+    /** Such a member skips the cluster's next entries, including its own announcement, and never becomes ready. */
+    @Test
+    void startsEmptyMemberOnlyIfItsLogIsNotAheadOfCluster() {
+        assertThat(findFirstStep(external().stopMember("etcd3").setLogWithoutWrites("etcd3", 9))
+                        .commands()
+                        .getLast())
+                .endsWith("apply rejoin -i prod.yml -e member=etcd3");
+        assertThat(findFirstStep(external().stopMember("etcd3").setLogWithoutWrites("etcd3", 0))
+                        .commands()
+                        .getLast())
+                .contains("systemctl start etcd");
+    }
+
     @Test
     void keepsDataOfMemberThatFollowsEmptyMajority() {
         var cluster = stacked().setHash("cp1", 7, 1).setHash("cp2", 7, 1).setHash("cp3", 7, 500);

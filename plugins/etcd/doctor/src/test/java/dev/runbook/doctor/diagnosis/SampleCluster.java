@@ -271,6 +271,14 @@ final class SampleCluster {
         return editFacts(host, found -> found.withMemberDataOnDisk(List.of(data)));
     }
 
+    /** Gives a stopped member a log of entries that store no key, next to a running cluster that has no entries. */
+    SampleCluster setLogWithoutWrites(String host, long committed) {
+        setHistory(host, 1, "", Optional.of(""));
+        var data = ClusterView.findRecoverableData(facts.of(host)).orElseThrow();
+        return editFacts(
+                host, found -> found.withMemberDataOnDisk(List.of(copy(data, Map.of("committed", committed)))));
+    }
+
     private static DataFingerprint toFingerprint(long term, String history) {
         var writes = IntStream.range(0, history.length())
                 .filter(index -> history.charAt(index) != '.')

@@ -600,7 +600,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                                     .isEmpty());
         }
 
-        /** Returns whether a snapshot of this data has every write that is in the other data's database. */
+        /** Returns whether a snapshot of this data has every write in the database of data with the same history. */
         boolean hasWritesOfDatabase(CandidateDataDirectory other) {
             return (data.term() >= other.data().term()
                             && lastRecoverableIndex() >= other.data().applied())

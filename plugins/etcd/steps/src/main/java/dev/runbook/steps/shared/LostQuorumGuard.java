@@ -36,9 +36,7 @@ public final class LostQuorumGuard {
                 || streamOwnData(before)
                         .anyMatch(old -> streamOwnData(now)
                                 .anyMatch(each -> each.host().equals(old.host())
-                                        && (each.data().term() != old.data().term()
-                                                || each.data().index()
-                                                        != old.data().index())));
+                                        && !each.fingerprint().log().equals(old.fingerprint().log())));
         return hasChanged
                         && !hasLeader(before)
                         && restore.steps().stream()
