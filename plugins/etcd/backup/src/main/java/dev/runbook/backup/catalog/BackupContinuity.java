@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 public record BackupContinuity(List<Backup> backups) {
     public BackupContinuity {
         backups = backups.stream()
-                .filter(backup -> !backup.futureDated() && backup.findSnapshotContent().isPresent())
+                .filter(backup ->
+                        !backup.futureDated() && backup.findSnapshotContent().isPresent())
                 .toList();
     }
 

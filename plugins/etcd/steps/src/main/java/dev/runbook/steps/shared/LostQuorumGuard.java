@@ -36,7 +36,9 @@ public final class LostQuorumGuard {
                 || streamOwnData(before)
                         .anyMatch(old -> streamOwnData(now)
                                 .anyMatch(each -> each.host().equals(old.host())
-                                        && !each.fingerprint().log().equals(old.fingerprint().log())));
+                                        && !each.fingerprint()
+                                                .log()
+                                                .equals(old.fingerprint().log())));
         return hasChanged
                         && !hasLeader(before)
                         && restore.steps().stream()
