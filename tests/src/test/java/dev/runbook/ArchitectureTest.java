@@ -106,6 +106,10 @@ class ArchitectureTest {
                 .containsOnly(
                         "CommandOutputRegistrar",
                         "PlanFormatter",
+                        "RevertCheck",
+                        "RevertPathAction",
+                        "RevertPlanBuilder",
+                        "RevertScheduler",
                         "RollbackRestartScheduler",
                         "StepRollbackActions",
                         "WithheldAction");

@@ -19,6 +19,7 @@ import dev.runbook.runner.Engine;
 import dev.runbook.runner.FinallySectionRunner;
 import dev.runbook.runner.HostConnector;
 import dev.runbook.runner.PlanResult;
+import dev.runbook.runner.PreviousRun;
 import dev.runbook.runner.RunIdentityGenerator;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.SimulatedNodeFactory;
@@ -205,6 +206,12 @@ public final class ApplyWorkflow {
         return code;
     }
 
+    /** Plans and applies the run that takes back a finished run. */
+    public ExitCode revert(Engine engine, PreviousRun run, RunbookLoadRequest request, ApplySettings settings)
+            throws UsageException, IOException {
+        return confirmAndExecute(engine, engine.planRevertFromRecords(run, request, planning), settings);
+    }
+
     private ExitCode confirmAndExecute(Engine engine, PlanResult planned, ApplySettings settings)
             throws UsageException, IOException {
         return planning.handlePlanResult(planned, ready -> confirmAndExecutePlan(engine, ready, settings));
@@ -273,6 +280,7 @@ public final class ApplyWorkflow {
             }
             new DecryptedFileCleaner(store, clock).removeUnusedRunFiles(result.run(), terminal::printNote);
             SimulatedNodeFactory.reportOperationsAssumedToSucceed(ready.fleet(), terminal::printNote);
+            view.showRevertCommand(result, engine.catalog());
             return code;
         }
     }

@@ -3,6 +3,7 @@ package dev.runbook.cli.apply;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.Catalog;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.LiveProgressDisplay;
@@ -20,9 +21,11 @@ import dev.runbook.reports.RunProgressFormatter;
 import dev.runbook.reports.RunRecap;
 import dev.runbook.reports.json.RunJsonOutputMapper;
 import dev.runbook.reports.live.LiveRunTracker;
+import dev.runbook.runner.PreviousRun;
 import dev.runbook.runner.ProgressTracker;
 import dev.runbook.runner.RunListener;
 import dev.runbook.runner.RunResult;
+import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.execute.RunCancellationSignal;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.JournalFile;
@@ -252,6 +255,14 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         terminal.emitJson(
                 RunJsonOutputMapper.of(next, outcome, code.number(), verification.describePassedChecks(), lockedHosts));
         return code;
+    }
+
+    /** Prints the command that takes back a successful run, if the run has changed something that can be reverted. */
+    public void showRevertCommand(RunResult result, Catalog catalog) throws UsageException {
+        if (result.outcome() instanceof RunOutcome.SuccessOutcome
+                && PreviousRun.of(result.run(), events()).canRevertFromRecords(catalog)) {
+            terminal.println("To take these changes back, run `runbook revert " + result.run() + "`.");
+        }
     }
 
     /** Lists the skipped hosts and members again at the end of the output. */

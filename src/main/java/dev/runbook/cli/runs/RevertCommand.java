@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The {@code runbook revert} command, which undoes a committed restore or etcd upgrade with a new run. */
+/** The {@code runbook revert} command, which takes back a finished run with a new run. */
 @Command(
         name = "revert",
         description = {
-            "Reverts a committed restore or etcd upgrade with a new run.",
+            "Takes back a finished run with a new run.",
+            "Restores files, packages, accounts and units from the records on the hosts, runs the undo commands, and repeats the restarts. Refuses before any change if something has changed since the run. Irreversible steps stay in place. The revert rolls back if it fails, and can itself be reverted.",
             "To revert a restore, this command creates a snapshot from the data directories that the restore retained"
                     + " on the hosts, and restores that snapshot. The snapshot contains every write that etcd"
                     + " acknowledged before the restore. All writes since the restore are lost.",
             "The new restore uses the runbook and the inputs of the original run. The command refuses if the runbook or"
                     + " an included file has changed. Secret inputs are not stored, so pass them again.",
             "To revert an upgrade, this command downgrades etcd one member at a time. No writes are lost.",
-            "Shows the plan and asks for confirmation. To undo a run that has not passed its commit step, use `runbook"
-                    + " rollback`."
+            "Shows the plan and asks for confirmation. To undo an unfinished run, use `runbook" + " rollback`."
         })
 public final class RevertCommand extends AbstractRunRecoveryCommand {
     @Option(
@@ -40,6 +40,13 @@ public final class RevertCommand extends AbstractRunRecoveryCommand {
     @Nullable
     String unreachable;
 
+    @Option(
+            names = {"-l", "--limit"},
+            paramLabel = "PATTERN",
+            description = "Revert only the hosts that match this pattern. Not for a restore or an upgrade.")
+    @Nullable
+    String limit;
+
     @Override
     RecoveryRequest.Purpose purpose() {
         return RecoveryRequest.Purpose.REVERT;
@@ -47,6 +54,7 @@ public final class RevertCommand extends AbstractRunRecoveryCommand {
 
     @Override
     ExitCode finishRun(RunRecoveryWorkflow session, PreviousRun run) throws UsageException, IOException {
-        return new RevertWorkflow(session, values, Optional.ofNullable(unreachable)).revert(run);
+        return new RevertWorkflow(session, values, Optional.ofNullable(unreachable), Optional.ofNullable(limit))
+                .revert(run);
     }
 }

@@ -27,14 +27,23 @@ import java.util.stream.Stream;
  *
  * @param values additional inputs for the new run, which override the recorded inputs
  * @param unreachable a pattern that matches the hosts that are down
+ * @param limit a pattern that matches the hosts to revert
  */
-record RevertWorkflow(RunRecoveryWorkflow session, List<String> values, Optional<String> unreachable) {
+record RevertWorkflow(
+        RunRecoveryWorkflow session, List<String> values, Optional<String> unreachable, Optional<String> limit) {
     ExitCode revert(PreviousRun earlier) throws UsageException, IOException {
         if (RunIdentityGenerator.isSimulatedRunId(earlier.runId())) {
             session.connections().simulate(true);
         }
         var given =
                 new CliHostConnector(session.connections()).attachPasswordProviders(buildRequest(Path.of(""), values));
+        if (earlier.canRevertFromRecords(session.engine().catalog())) {
+            return createApplyWorkflow().revert(session.engine(), earlier, given, createSettings());
+        }
+        if (limit.isPresent()) {
+            session.engine().abandonTakeover(earlier, session.inventory(), session.printer());
+            throw new UsageException("run " + earlier.runId() + " cannot be reverted on only some hosts; omit --limit");
+        }
         var planned = session.engine().planRevert(earlier, given, session.printer());
         if (planned.isEmpty()) {
             return ExitCode.BAD_INPUT;
@@ -150,8 +159,7 @@ record RevertWorkflow(RunRecoveryWorkflow session, List<String> values, Optional
     }
 
     private RunbookLoadRequest buildRequest(Path runbook, List<String> inputs) {
-        return RunbookTargetOptions.buildRequest(
-                        runbook, session.inventory().inventories(), inputs, Optional.empty(), List.of())
+        return RunbookTargetOptions.buildRequest(runbook, session.inventory().inventories(), inputs, limit, List.of())
                 .withUnreachableHosts(unreachable);
     }
 

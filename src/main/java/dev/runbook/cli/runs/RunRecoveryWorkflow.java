@@ -124,7 +124,9 @@ record RunRecoveryWorkflow(
             var result = operation.execute(fleet, view);
             new DecryptedFileCleaner(engine.store(), engine.clock())
                     .removeUnusedRunFiles(run.runId(), terminal::printNote);
-            return showResult.apply(view, result);
+            var code = showResult.apply(view, result);
+            view.showRevertCommand(result, engine.catalog());
+            return code;
         }
     }
 

@@ -20,7 +20,7 @@ public final class CommandOverview {
           runs        List runs, or clean up the files that they retained
           resume      Continue a run that was interrupted or needs intervention
           rollback    Roll back a run that has not passed its commit step
-          revert      Revert a committed restore or etcd upgrade
+          revert      Take back a finished run
           unlock      Show and release the locks on the hosts
         Work with backups:
           backups     Create, list, verify, copy and prune the backups in a store

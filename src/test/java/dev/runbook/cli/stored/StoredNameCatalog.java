@@ -14,6 +14,7 @@ import dev.runbook.controlplane.model.ControlPlaneRoles;
 import dev.runbook.controlplane.model.RestoredMemberSpec;
 import dev.runbook.formats.json.JsonRecordMapper;
 import dev.runbook.runtime.journal.HostPlanFile;
+import dev.runbook.runtime.journal.RevertPathAction;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.WithheldAction;
 import dev.runbook.runtime.planfile.DriftDetector;
@@ -77,14 +78,24 @@ final class StoredNameCatalog {
     /** Returns the sorted lines for all kinds of stored file. */
     static List<String> listAll() {
         return list(Map.of(
-                "journal", RunEvent.class,
-                "host-plan-index", HostPlanFile.Index.class,
-                "host-plan-part", findDocumentType(HostPlanFile.class),
-                "withheld-action", WithheldAction.class,
-                "saved-plan", findDocumentType(SavedPlanFile.class),
-                "facts", findDocumentType(FactsFile.class),
-                "backup-manifest", BackupManifest.class,
-                "backup-check", BackupCheckResult.class));
+                "journal",
+                RunEvent.class,
+                "host-plan-index",
+                HostPlanFile.Index.class,
+                "host-plan-part",
+                findDocumentType(HostPlanFile.class),
+                "withheld-action",
+                WithheldAction.class,
+                "revert-action",
+                RevertPathAction.class,
+                "saved-plan",
+                findDocumentType(SavedPlanFile.class),
+                "facts",
+                findDocumentType(FactsFile.class),
+                "backup-manifest",
+                BackupManifest.class,
+                "backup-check",
+                BackupCheckResult.class));
     }
 
     /**

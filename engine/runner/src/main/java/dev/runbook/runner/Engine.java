@@ -242,6 +242,21 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
     }
 
     /**
+     * Builds the plan of a new run that takes back a run for which {@link PreviousRun#canRevertFromRecords} holds. Pass the
+     * plan to {@link #apply}. Rejects the revert if something has changed since the run.
+     *
+     * @param given the inventories, the limit, the unreachable hosts and the secret inputs. Its runbook is ignored.
+     */
+    public PlanResult planRevertFromRecords(PreviousRun run, RunbookLoadRequest given, PlanListener listener)
+            throws UsageException {
+        if (!run.canRevertFromRecords(catalog)) {
+            throw new UsageException("run " + run.runId() + " cannot be reverted from its records");
+        }
+        return reportPlanningErrors(
+                new RevertRunPreparer(this, run, run.completeInventories(given), listener).prepare(), listener);
+    }
+
+    /**
      * Lists the retained artifacts of finished runs. Changes nothing. The caller must close the plan.
      *
      * @param inventory see {@link #connect}

@@ -1,9 +1,11 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.RevertAction;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Catalog;
+import dev.runbook.runtime.execute.RevertCheck;
 import dev.runbook.runtime.execute.RunExecutor;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.execute.RunOwnershipTransfer;
@@ -11,6 +13,7 @@ import dev.runbook.runtime.facts.FactCollector;
 import dev.runbook.runtime.facts.PathFactCollector;
 import dev.runbook.runtime.journal.SupplementaryPlanData;
 import dev.runbook.runtime.plan.Plan;
+import dev.runbook.runtime.plan.PlannedStep;
 import dev.runbook.runtime.planfile.DriftDetector;
 import dev.runbook.runtime.planfile.StalePlanCheck;
 import dev.runbook.transport.NodeSet;
@@ -27,6 +30,7 @@ record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready, Clock 
         // Skip the check if the plan depends only on the login user, because the user cannot change on an open
         // connection.
         return ready.saved()
+                || isRevert()
                 || !ready.call().supplementaryPlanDataOrEmpty().probes().isEmpty()
                 || !ready.plan().facts().paths().isEmpty()
                 || !ready.plan().facts().pluginFacts().isEmpty();
@@ -35,6 +39,11 @@ record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready, Clock 
     @Override
     public List<RunOutcome.UnresolvedAction> findDifferences() {
         var plan = ready.plan();
+        if (isRevert()) {
+            return NodeSet.runInParallel(plan.hosts(), this::repeatRevertCheck).values().stream()
+                    .flatMap(List::stream)
+                    .toList();
+        }
         var used = (ready.saved()
                         ? checkPlanNotAlreadyApplied(ready.fleet(), plan.run().id())
                         : List.<Problem>of())
@@ -60,6 +69,26 @@ record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready, Clock 
                 .map(change -> buildStalePlanReason(change.host(), change.description()))
                 .toList();
         return edited.isEmpty() ? compareFacts(plan) : edited;
+    }
+
+    private boolean isRevert() {
+        return ready.plan().steps().stream()
+                .flatMap(PlannedStep::streamForwardActions)
+                .anyMatch(RevertAction.class::isInstance);
+    }
+
+    private List<RunOutcome.UnresolvedAction> repeatRevertCheck(String host) {
+        try {
+            return RevertCheck.run(
+                            ready.fleet().node(host),
+                            ready.plan().steps().stream().flatMap(step -> step.actionsOn(host).stream()))
+                    .conflicts()
+                    .stream()
+                    .map(conflict -> buildStalePlanReason(host, conflict.message()))
+                    .toList();
+        } catch (NodeUnreachableException | IOException e) {
+            return List.of(buildStalePlanReason(host, "the host fails the check (" + e.getMessage() + ")"));
+        }
     }
 
     private List<RunOutcome.UnresolvedAction> compareFacts(Plan plan) {

@@ -9,6 +9,7 @@ import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.reports.FollowUpCommandSuggester;
 import dev.runbook.reports.RunHistoryFormatter;
 import dev.runbook.runtime.execute.LocalPathRewriter;
+import dev.runbook.runtime.execute.RevertScheduler;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.runtime.journal.HostPlanFile.StoredPlan;
@@ -259,6 +260,19 @@ public final class PreviousRun {
         return state().phase() == RunState.RunPhase.ENDED;
     }
 
+    /** Returns whether the run has finished, and the records on its hosts are enough to take its changes back. */
+    public boolean canRevertFromRecords(Catalog catalog) {
+        return hasEnded()
+                && !RunIdentityGenerator.isSimulatedRunId(id)
+                && !hasRecoveryStrategy(catalog)
+                && RevertScheduler.findObstacle(id, state()).isEmpty();
+    }
+
+    boolean hasRecoveryStrategy(Catalog catalog) {
+        return catalog.extensions(RecoveryStrategy.class).stream()
+                .anyMatch(strategy -> strategy.isResponsibleFor(this));
+    }
+
     public boolean isCommitted() {
         return createCommandSuggester().isRunCommitted();
     }
@@ -356,13 +370,17 @@ public final class PreviousRun {
         if (run.isRunCommitted()) {
             throw new UsageException("run " + run.run() + " is committed and cannot be rolled back. "
                     + (succeeded ? "" : "If it is unfinished, `runbook resume " + run.run() + "` completes it. ")
-                    + (run.canRevert()
-                            ? "Use `runbook revert " + run.run() + "` " + run.describeEffectOfRevertCommand() + "."
-                            : "`runbook revert` does not apply either: " + explainWhyNotRevertible(catalog)));
+                    + (canRevertFromRecords(catalog)
+                            ? "Use `runbook revert " + id + "` to take its changes back."
+                            : run.canRevert()
+                                    ? "Use `runbook revert " + run.run() + "` " + run.describeEffectOfRevertCommand()
+                                            + "."
+                                    : "`runbook revert` does not apply either: " + explainWhyNotRevertible(catalog)));
         }
         if (succeeded) {
             throw new UsageException("run " + run.run()
-                    + " succeeded, and only unfinished runs can be rolled back. Its changes are still in place.");
+                    + " succeeded, and only unfinished runs can be rolled back. Its changes are still in place."
+                    + (canRevertFromRecords(catalog) ? " Use `runbook revert " + id + "` to take them back." : ""));
         }
     }
 

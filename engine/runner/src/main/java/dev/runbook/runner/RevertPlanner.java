@@ -2,6 +2,7 @@ package dev.runbook.runner;
 
 import dev.runbook.api.step.Catalog;
 import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.runtime.execute.RevertScheduler;
 import dev.runbook.runtime.journal.RunEvent;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,9 +18,14 @@ record RevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadRequest give
     static RecoveryStrategy requireRevertible(Catalog catalog, PreviousRun earlier) throws UsageException {
         var run = earlier.createCommandSuggester();
         if (!run.isRunCommitted()) {
-            boolean ended = earlier.hasEnded();
-            throw new UsageException("run " + run.run() + " is not committed, so there is nothing to revert."
-                    + (ended ? "" : " If it is unfinished, `runbook rollback " + run.run() + "` undoes its changes."));
+            throw new UsageException(
+                    earlier.hasEnded()
+                            ? "run " + run.run() + " cannot be reverted: "
+                                    + RevertScheduler.findObstacle(run.run(), earlier.state())
+                                            .orElse("its hosts have no records of it")
+                            : "run " + run.run()
+                                    + " is not committed and has not succeeded, so there is nothing to revert. If it is unfinished, `runbook rollback "
+                                    + run.run() + "` undoes its changes.");
         }
         return catalog.extensions(RecoveryStrategy.class).stream()
                 .filter(strategy -> run.canRevert() && strategy.isResponsibleFor(earlier))

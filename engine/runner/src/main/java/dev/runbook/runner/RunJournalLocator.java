@@ -13,8 +13,11 @@ import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.runtime.journal.JournalCodec;
+import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.journal.RunEvent;
+import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.UnsupportedJournalException;
+import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.time.Clock;
@@ -64,6 +67,9 @@ final class RunJournalLocator {
             run.setSecrets(resolveSecrets(run));
             if (request.purpose() == RecoveryRequest.Purpose.REVERT) {
                 requireTrustedInvocation(run);
+                if (run.hasEnded() && !run.hasRecoveryStrategy(engine.catalog())) {
+                    engine.abandonTakeover(run, request.inventory(), listener);
+                }
             }
             return new TakeoverResult.AvailableRun(run);
         } catch (LookupAbortedException e) {
@@ -189,7 +195,11 @@ final class RunJournalLocator {
                 run.requireUncommitted(engine.catalog());
                 run.requireSecrets(true);
             }
-            case REVERT -> RevertPlanner.requireRevertible(engine.catalog(), run);
+            case REVERT -> {
+                if (!run.canRevertFromRecords(engine.catalog())) {
+                    RevertPlanner.requireRevertible(engine.catalog(), run);
+                }
+            }
         }
     }
 
@@ -199,7 +209,11 @@ final class RunJournalLocator {
      */
     private void requireTrustedInvocation(PreviousRun run) throws UsageException, IOException {
         var digest = findRequiredTrustToken(run);
-        if (digest.isEmpty() || digest.equals(request.trustedPlanDigest())) {
+        // A revert from records sends each host only what that host has stored, unless the plan asks for secrets.
+        if (digest.isEmpty()
+                || digest.equals(request.trustedPlanDigest())
+                || (run.canRevertFromRecords(engine.catalog())
+                        && RunSecrets.of(run.events()).listSecretNames().isEmpty())) {
             return;
         }
         engine.abandonTakeover(run, request.inventory(), listener);
@@ -283,7 +297,11 @@ final class RunJournalLocator {
             var collected = collectStoredPlan(fleet, first.sha256()).orElse(first);
             var local = new StoredPlanTrust(collected, store).findInLocalJournal(fleet);
             var planned = local.orElse(collected);
-            checkTakeoverPrecondition(fleet, planned);
+            boolean isFinished = request.purpose() == RecoveryRequest.Purpose.REVERT
+                    && isFinishedOrdinaryRun(fleet.node(host), planned);
+            if (!isFinished) {
+                checkTakeoverPrecondition(fleet, planned);
+            }
             var untrustedPlanDigest =
                     local.isPresent() && request.trustedPlanDigest().isEmpty()
                             ? Optional.<String>empty()
@@ -320,10 +338,38 @@ final class RunJournalLocator {
                                     path, request.inventory().environment()))
                             .toList();
                     yield PreviousRun.recordTakeover(
-                            store, all, untrustedPlanDigest, inventories, request.filesToUpload(), lock);
+                            store,
+                            isFinished ? addEndEvent(all) : all,
+                            untrustedPlanDigest,
+                            inventories,
+                            request.filesToUpload(),
+                            lock);
                 }
             };
         }
+    }
+
+    /** A host's journal has no end record, but a host adds only finished runs to a series (see {@link RunRetention}). */
+    private boolean isFinishedOrdinaryRun(Node node, StoredPlan planned) throws UsageException {
+        try {
+            return !PreviousRun.of(request.run(), List.of(planned.began(), planned.planned()))
+                            .hasRecoveryStrategy(engine.catalog())
+                    && node.readRunFile(request.run(), "series").isPresent();
+        } catch (NodeUnreachableException e) {
+            throw new UsageException(e.formatMessageWithHost(node.name()));
+        }
+    }
+
+    private RunOwnershipTransfer.TakeoverResult.SuccessfulTakeover addEndEvent(
+            RunOwnershipTransfer.TakeoverResult.SuccessfulTakeover taken) {
+        var events = new ArrayList<>(taken.events());
+        var state = JournalFile.replayEvents(events);
+        if (state.phase() != RunState.RunPhase.ENDED) {
+            events.add(new RunEvent.RunEnded(
+                    clock.instant(),
+                    state.cause().isPresent() ? RunEvent.ExitState.ROLLED_BACK : RunEvent.ExitState.SUCCEEDED));
+        }
+        return new RunOwnershipTransfer.TakeoverResult.SuccessfulTakeover(events, taken.claim(), taken.unreachable());
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.runbook.api.model.Sha256;
 import dev.runbook.api.step.Catalog;
 import dev.runbook.reports.RunHistoryFormatter;
 import dev.runbook.runtime.execute.RetainedDirectoryFinder;
+import dev.runbook.runtime.execute.RevertPlanBuilder;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.StepState;
 import dev.runbook.runtime.plan.Plan;
@@ -69,7 +70,7 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
      * runs without a backup must not push out backups.
      */
     private String nameSeries(PreviousRun run) {
-        return hash(run.startEvent().runbook())
+        return hash(withoutRevertedRun(run.startEvent().runbook()))
                 + (isUnchanged(run) ? "-unchanged" : hasSucceeded(run) ? "-succeeded" : "-failed")
                 + findBackupKind(run).map(kind -> "-" + kind).orElse("");
     }
@@ -101,7 +102,13 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
     }
 
     private static String nameTarget(String run, String runbook, Collection<String> hosts) {
-        return hash(RunIdentityGenerator.isSimulatedRunId(run) + "\n" + new TreeSet<>(hosts) + "\n" + runbook);
+        return hash(RunIdentityGenerator.isSimulatedRunId(run) + "\n" + new TreeSet<>(hosts) + "\n"
+                + withoutRevertedRun(runbook));
+    }
+
+    /** All reverts share a series, because a series for each reverted run would never fill up. */
+    private static String withoutRevertedRun(String name) {
+        return name.startsWith(RevertPlanBuilder.NAME_PREFIX) ? RevertPlanBuilder.NAME_PREFIX : name;
     }
 
     private static String hash(String text) {

@@ -85,7 +85,7 @@ sealed interface CommandFileAction extends PluginAction {
 
     /** Returns a file to the state that {@link SaveFile} recorded, and retains a later edit. */
     @StoredName("command.restore-file")
-    record RestoreFile(String path) implements CommandFileAction {
+    record RestoreFile(String path) implements CommandFileAction, RevertRecordedChange.RecordedUndo {
         @Override
         public String describe() {
             return "restore " + path;

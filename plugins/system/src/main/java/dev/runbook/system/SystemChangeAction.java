@@ -88,7 +88,8 @@ sealed interface SystemChangeAction extends PluginAction {
 
     /** Returns to the recorded state. Without a record, the host was never changed. */
     @StoredName("system.undo-change")
-    record Undo(SystemChange change, Duration timeout) implements SystemChangeAction {
+    record Undo(SystemChange change, Duration timeout)
+            implements SystemChangeAction, RevertRecordedChange.RecordedUndo {
         @Override
         public String describe() {
             return "restore the previous state of " + SystemChange.toWord(change.kind()) + " "

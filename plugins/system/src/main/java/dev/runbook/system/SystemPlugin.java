@@ -22,6 +22,7 @@ public final class SystemPlugin implements Plugin {
                 SystemChangeAction.class,
                 UnitEnablementAction.class,
                 CommandFileAction.class,
+                RevertRecordedChange.class,
                 HttpProbe.class,
                 LineEdit.class,
                 BlockEdit.class);

@@ -66,7 +66,7 @@ sealed interface UnitEnablementAction extends PluginAction {
 
     /** Restores the links that {@link SetEnabled} changed. */
     @StoredName("unit.restore-links")
-    record RestoreLinks(String unit) implements UnitEnablementAction {
+    record RestoreLinks(String unit) implements UnitEnablementAction, RevertRecordedChange.RecordedUndo {
         @Override
         public String describe() {
             return "restore whether " + unit + " starts at boot";

@@ -89,6 +89,9 @@ system_apt_check() {
 }
 
 system_apt_find_cached() { # package=version
+    for system_file in $system_opt_name; do
+        case $system_file in /*) [ "$(dpkg-deb -W --showformat '${Package}=${Version}' "$system_file" 2>/dev/null)" != "$1" ] || return 0 ;; esac
+    done
     eval "$(apt-config shell system_directory Dir::Cache::archives/d)"
     system_name=${1%=*}
     case $system_name in *:*) system_architecture=${system_name#*:} ;; *) system_architecture=$(dpkg --print-architecture) ;; esac
@@ -147,6 +150,10 @@ system_apt_prepare() {
     done
     find "$system_record/new" -type f | while IFS= read -r system_file; do system_apt_list_archive "$system_file"; done
     rm -r -- "$system_record/new"
+    system_apt_record_states
+}
+
+system_apt_record_states() {
     # apt also marks a requested package as manually installed if the package needs no change.
     printf '%s\n' $system_pending $system_local $(system_select replaced) $(system_select added) | cut -d = -f 1 >"$system_record/names"
     system_apt_list | system_apt_filter_recorded >"$system_record/states"

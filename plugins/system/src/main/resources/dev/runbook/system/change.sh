@@ -25,6 +25,13 @@ system_apply() { # kind record option...
     system_read_options "$@"
     # A completed attempt is not reported as "already done", because a rollback would then skip it.
     [ ! -e "$system_record/done" ] || return 0
+    system_begin_attempt
+    "system_${system_kind}_apply"
+    [ -z "$system_snapshot" ] || system_end_snapshot
+    : >"$system_record/done"
+}
+
+system_begin_attempt() {
     # If the connection is lost, the change is still completed and recorded.
     trap : HUP PIPE
     mkdir -p -- "$system_record"
@@ -32,9 +39,6 @@ system_apply() { # kind record option...
     if system_has_begun; then rb_mark_changed; fi
     system_await_program
     system_close_last_snapshot
-    "system_${system_kind}_apply"
-    [ -z "$system_snapshot" ] || system_end_snapshot
-    : >"$system_record/done"
 }
 
 system_undo() { # kind record option...

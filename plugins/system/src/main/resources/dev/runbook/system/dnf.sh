@@ -120,6 +120,10 @@ system_dnf_prepare() {
     done
     set -- $(system_select unpacked)
     [ $# = 0 ] || dnf -q repoquery -l $(system_dnf_name "$@")
+    system_dnf_record_states
+}
+
+system_dnf_record_states() {
     set -- $(system_select removed)
     { [ $# = 0 ] || dnf -q repoquery --installed --qf '%{name}.%{arch} %{reason}\n' $(system_dnf_name "$@"); } >"$system_record/reasons"
 }

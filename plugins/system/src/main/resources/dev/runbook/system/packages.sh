@@ -140,6 +140,10 @@ system_prepare_transaction() {
     system_manager check
     system_manager list_files $(system_select replaced) >"$system_record/old-files"
     sort -u "$system_record/old-files" "$system_record/new-files" >"$system_record/own"
+    system_record_transaction
+}
+
+system_record_transaction() {
     printf '%s\n' "$system_transaction" >"$system_record/transaction"
     printf '%s\n' "$system_units" >"$system_record/stopped"
     system_list_running_units >"$system_record/running"

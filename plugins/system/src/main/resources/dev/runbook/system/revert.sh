@@ -27,7 +27,7 @@ system_enter_parent() { # physical-path "type mode user group inode"|new|-
         if [ "$2" = old ]; then
             # A saved file must not return to a directory that is more open than the one that it came from.
             if [ "$4" = "$6" ] && { [ "$4" != 0 ] || [ "$3 $5" = "$(stat -c '%a %g' .)" ]; }; then return 0; fi
-        elif [ "$6" = "$8" ] || { [ "$4" = "$7" ] && [ "$7" != 0 ]; }; then
+        elif [ "$6" = "$8" ] || { [ "$4" = "$7" ] && { [ "$7" != 0 ] || rb_is_copy_by_revert .; }; }; then
             return 0
         fi
     fi
@@ -81,6 +81,7 @@ system_move_away() {
     rb_exists "$rb_leaf" || return 0
     if rmdir -- "$rb_leaf" 2>/dev/null; then return 0; fi
     system_location=$(rb_retain_path "$rb_path")
+    [ -z "${system_moves-}" ] || printf '%s\t%s\t%s\n' "$rb_path" "$system_location" "$(stat -c %i:%.9W .)" >>"$system_moves"
     system_note "$rb_path is now in $system_location."
 }
 
@@ -105,6 +106,7 @@ system_revert_snapshots() {
         command sync -f /etc "$1"
         : >"$1/reverted"
     done
+    system_return_moved_paths
 }
 
 # Deals with the files that accounts have written since the step. In a directory that returns to its previous owner, they

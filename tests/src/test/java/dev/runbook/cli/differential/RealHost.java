@@ -159,7 +159,7 @@ final class RealHost implements AutoCloseable {
                 .toList());
     }
 
-    private Engine createEngine() {
+    Engine createEngine() {
         return new Engine(
                 RunStore.forDirectory(resolve("state")),
                 DefaultHostConnector.withDefaults(site.directory()),

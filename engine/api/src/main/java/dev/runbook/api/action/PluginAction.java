@@ -2,6 +2,7 @@ package dev.runbook.api.action;
 
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.PredictedHostState;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +22,16 @@ public non-sealed interface PluginAction extends Action {
 
     /** Applies the action to a simulated host, and returns the result that a real host would report. */
     ActionResult simulate(SimulatedHost host);
+
+    /**
+     * For an undo action, returns the action that does the same for a finished run. By default, there is none, and
+     * {@code runbook revert} refuses the run.
+     *
+     * @param record the {@link ActionId#record} of the action in the finished run
+     */
+    default Optional<RevertAction> toRevert(String run, String record) {
+        return Optional.empty();
+    }
 
     /** Returns whether the action needs free disk space. {@code prove} fails such an action on a full disk. */
     default boolean requiresFreeDiskSpace() {

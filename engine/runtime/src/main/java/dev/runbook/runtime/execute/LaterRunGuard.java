@@ -8,6 +8,8 @@ import dev.runbook.runtime.journal.RunState;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -36,6 +38,46 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
         return !ownPaths.isEmpty()
                 && listLaterRuns(host).contains(later)
                 && findSharedPath(ownPaths, later, host).isPresent();
+    }
+
+    /** Returns the newest later run that has changed one of the paths on a host, and has not been reverted. */
+    Optional<String> findLastRunThatChanged(List<String> paths, String host)
+            throws NodeUnreachableException, IOException {
+        var cancelled = new HashSet<String>();
+        var runs = listLaterRuns(host);
+        for (var later : runs.reversed()) {
+            var reverted = findRevertedRun(later, host).filter(runs::contains);
+            if (cancelled.contains(later)) {
+                continue;
+            }
+            reverted.ifPresent(cancelled::add);
+            if (reverted.isEmpty() && findSharedPath(paths, later, host).isPresent()) {
+                return Optional.of(later);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the run that has reverted this run on a host, unless that revert was reverted too. */
+    Optional<String> findRevert(String host) throws NodeUnreachableException, IOException {
+        var reverts = new HashMap<String, String>();
+        for (var later : listLaterRuns(host).reversed()) {
+            if (!reverts.containsKey(later)) {
+                findRevertedRun(later, host).ifPresent(reverted -> reverts.put(reverted, later));
+            }
+        }
+        return Optional.ofNullable(reverts.get(run));
+    }
+
+    private Optional<String> findRevertedRun(String later, String host) throws NodeUnreachableException, IOException {
+        var name = RunOwnershipTransfer.readStoredPlan(fleet.node(host), later)
+                .map(stored -> stored.began().runbook())
+                .orElse("");
+        return name.startsWith(RevertPlanBuilder.NAME_PREFIX)
+                        && !RunOwnershipTransfer.hasRollbackStarted(
+                                fleet.node(host).readJournal(later))
+                ? Optional.of(name.substring(RevertPlanBuilder.NAME_PREFIX.length()))
+                : Optional.empty();
     }
 
     private Optional<RunOutcome.UnresolvedAction> findConflict(String host, boolean isRollback) {

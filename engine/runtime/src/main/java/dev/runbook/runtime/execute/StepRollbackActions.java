@@ -9,6 +9,7 @@ import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.runtime.journal.RevertPathAction;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.StepState;
@@ -82,7 +83,8 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
     static Optional<Action> findArchiveAction(List<RunPlan.Step> steps, String host) {
         var records = steps.stream()
                 .flatMap(step -> IntStream.range(0, step.actionsOn(host).size())
-                        .filter(index -> step.actionsOn(host).get(index) instanceof PathAction)
+                        .filter(index -> step.actionsOn(host).get(index) instanceof PathAction
+                                || step.actionsOn(host).get(index) instanceof RevertPathAction)
                         .mapToObj(index -> ActionSequenceNumbers.nameRecord(step.index(), index)))
                 .toList();
         return records.isEmpty() ? Optional.empty() : Optional.of(new FileAction.ArchiveRetainedPaths(records));

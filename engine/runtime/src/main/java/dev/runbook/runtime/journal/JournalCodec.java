@@ -26,6 +26,7 @@ public final class JournalCodec {
 
     static {
         StoredNames.register(WithheldAction.class);
+        StoredNames.register(RevertPathAction.class);
     }
 
     private JournalCodec() {}

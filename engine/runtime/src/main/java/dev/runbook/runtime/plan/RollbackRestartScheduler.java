@@ -68,7 +68,8 @@ public final class RollbackRestartScheduler {
     /** The predicted state of each host before each step, and after the last step. */
     private final Map<String, List<PredictedHostState>> states = new HashMap<>();
 
-    RollbackRestartScheduler(List<PlannedStep> planned, Facts facts, RunIdentity run, Consumer<Problem> warnings) {
+    public RollbackRestartScheduler(
+            List<PlannedStep> planned, Facts facts, RunIdentity run, Consumer<Problem> warnings) {
         this.planned = planned;
         this.scheduled = new ArrayList<>(planned);
         this.facts = facts;
@@ -84,7 +85,7 @@ public final class RollbackRestartScheduler {
     }
 
     /** Returns the steps with the deferred restarts added. */
-    List<PlannedStep> deferRollbackRestarts() {
+    public List<PlannedStep> deferRollbackRestarts() {
         var undoable = planned.stream().takeWhile(each -> !each.commits()).toList();
         // A rollback repeats restarts in the order of the runbook, and then starts stopped units in reverse order.
         for (var step : undoable) {

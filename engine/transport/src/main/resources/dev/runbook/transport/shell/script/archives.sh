@@ -209,6 +209,10 @@ rb_install_extracted_path() { # record path extracted
         return 0
     fi
     rb_is_same_mount "${3%/*}" "$rb_held" || command sync -f "$rb_held"
+    rb_install_staged_tree
+}
+
+rb_install_staged_tree() {
     rb_compute_tree_version "$rb_held/new"
     rb_write_path_record "tree $rb_version" - "$rb_held"
     rb_read_version "$rb_held/new"

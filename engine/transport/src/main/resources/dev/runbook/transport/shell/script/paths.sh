@@ -290,7 +290,17 @@ rb_change_in_place() { # mode uid gid touch|keep
             *) rb_refuse "only a member of group $rb_old_gid or root could restore the group and setgid bit of $rb_path" ;;
         esac
     fi
-    rb_details="attributes $rb_old_mode $rb_old_uid $rb_old_gid $4 $rb_old_accessed $rb_old_modified $rb_old_identity"
+    rb_record_attributes "$4"
+    rb_apply_attributes "$rb_pinned"
+    [ "$4" = keep ] || touch -c -- "$rb_pinned"
+    rb_sync_attributes
+    rb_read_version "$rb_pinned"
+    rb_finish_path_change "$rb_version"
+}
+
+# Writes the record for the pinned entry, after rb_read_attributes and rb_compare_attributes.
+rb_record_attributes() { # touch|keep
+    rb_details="attributes $rb_old_mode $rb_old_uid $rb_old_gid $1 $rb_old_accessed $rb_old_modified $rb_old_identity"
     rb_sum=- rb_saved=
     if [ -f "$rb_pinned" ] && ! rb_is_link "$rb_pinned"; then
         if [ -n "$rb_new_owner" ] && [ "$rb_uid" = 0 ]; then
@@ -313,11 +323,6 @@ rb_change_in_place() { # mode uid gid touch|keep
         fi
     fi
     rb_write_path_record "$rb_details" "$rb_sum" ${rb_saved:+"$rb_saved"}
-    rb_apply_attributes "$rb_pinned"
-    [ "$4" = keep ] || touch -c -- "$rb_pinned"
-    rb_sync_attributes
-    rb_read_version "$rb_pinned"
-    rb_finish_path_change "$rb_version"
 }
 
 # Copies attributes from or to the pinned file. The cp of the Rust coreutils takes the name of a descriptor for a link,
@@ -560,6 +565,10 @@ rb_remove_path() { # record path
     rb_require_parent "$2"
     if rb_contains_mount "$rb_path"; then rb_refuse "cannot remove $2, because a file system is mounted on $rb_item"; fi
     case $(cd -P -- "$rb_run" && pwd)/ in "$rb_path"/*) rb_refuse "cannot remove $2, because it contains the directory of this run" ;; esac
+    rb_retain_removed_entry
+}
+
+rb_retain_removed_entry() {
     rb_create_holding
     rb_write_path_record removed - "$rb_held"
     # mv may have to copy, because an overlay file system cannot rename a directory of its lower layer.

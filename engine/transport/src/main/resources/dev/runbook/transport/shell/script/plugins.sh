@@ -54,3 +54,29 @@ rb_replace_with_copy() { # source
 rb_note() { # message
     rb_send_message note "$*"
 }
+
+# Prints one finding of the check of a revert. See RevertAction.java.
+rb_report_revert() { # type key [text [text]]
+    printf '%s\000' "$1" "$2" "${3-}" "${4-}"
+}
+
+# Reports how a file will change, unless a version is private, binary or large. A missing file is an empty text.
+rb_report_revert_diff() ( # physical-path retained-copy
+    rb_pinned=/dev/null
+    if rb_enter_recorded_parent "$1" && rb_exists "$rb_leaf"; then rb_open_entry && rb_is_public_text "$rb_pinned" || return 0; fi
+    if rb_exists "$2"; then [ ! -L "$2" ] && rb_is_public_text "$2" || return 0; else set -- "$1" /dev/null; fi
+    printf '%s\000' diff "$1"
+    for rb_item in "$rb_pinned" "$2"; do
+        head -c 65536 -- "$rb_item" | tr -d '\000'
+        printf '\000'
+    done
+)
+
+rb_is_public_text() { # file
+    [ -n "$(find -H "$1" -maxdepth 0 -type f -perm -004 -size -65537c)" ] && { [ ! -s "$1" ] || grep -qI '' -- "$1"; }
+}
+
+# Succeeds if a revert has put a path back as a copy, which has another identity than the records name.
+rb_is_copy_by_revert() { # path
+    rb_read_identity "$1" && (set +f && grep -qsxF -e "$rb_identity" "$rb_root"/runs/*/copies)
+}

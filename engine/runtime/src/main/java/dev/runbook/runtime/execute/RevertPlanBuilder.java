@@ -1,0 +1,109 @@
+package dev.runbook.runtime.execute;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.RunIdentity;
+import dev.runbook.runtime.execute.RevertScheduler.Position;
+import dev.runbook.runtime.journal.RunState;
+import dev.runbook.runtime.plan.HostPlan;
+import dev.runbook.runtime.plan.Plan;
+import dev.runbook.runtime.plan.PlannedStep;
+import dev.runbook.runtime.plan.Planner;
+import dev.runbook.runtime.plan.RollbackRestartScheduler;
+import dev.runbook.transport.NodeSet;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Builds the plan of a new run that takes back a finished run on the given hosts. Changes nothing.
+ *
+ * @param run the ID of the finished run
+ */
+public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
+    /** The start of a revert's name. The ID of the reverted run follows. */
+    public static final String NAME_PREFIX = "Revert of run ";
+
+    private record HostRevert(Map<Position, HostPlan> steps, List<Problem> problems) {}
+
+    public Planner.PlanningResult build(RunIdentity identity, Facts facts) {
+        var problems = new ArrayList<Problem>();
+        var merged = new TreeMap<Position, SequencedMap<String, HostPlan>>(Position.ORDER);
+        NodeSet.runInParallel(fleet.nodes().keySet(), this::planHost).forEach((host, revert) -> {
+            problems.addAll(revert.problems());
+            revert.steps()
+                    .forEach((position, plan) -> merged.computeIfAbsent(position, _ -> new LinkedHashMap<>())
+                            .put(host, plan));
+        });
+        if (problems.stream().anyMatch(Problem::isError)) {
+            return new Planner.PlanningResult.RejectedPlan(problems);
+        }
+        var steps = new ArrayList<PlannedStep>();
+        merged.forEach((position, hosts) -> {
+            var source = state.plan().orElseThrow().steps().get(position.source());
+            var name = (position.rank() == 0 ? "Revert: " : "After the revert: ") + source.name();
+            steps.add(new PlannedStep(steps.size(), name, source.type(), Set.of(), hosts, false, true));
+        });
+        var scheduled = new RollbackRestartScheduler(steps, facts, identity, problems::add).deferRollbackRestarts();
+        return new Planner.PlanningResult.SuccessfulPlan(
+                new Plan(identity, NAME_PREFIX + run, scheduled, facts, problems));
+    }
+
+    private HostRevert planHost(String host) {
+        var node = fleet.node(host);
+        var scheduler = new RevertScheduler(run, state, host);
+        var later = new LaterRunGuard(fleet, run, state);
+        var steps = new HashMap<Position, HostPlan>();
+        var problems = new ArrayList<Problem>();
+        scheduler
+                .listRemainingChanges()
+                .forEach(change -> problems.add(
+                        Problem.onHost(host, "not-reverted", change, "").asWarning()));
+        try {
+            var revert = later.findRevert(host);
+            if (revert.isPresent()) {
+                var summary = "run " + revert.get() + " has already reverted run " + run + " on this host";
+                problems.add(Problem.onHost(host, "not-reverted", summary, "").asWarning());
+            } else if (scheduler.hasChanges()) {
+                if (state.plan().orElseThrow().isWithheldFor(host)
+                        || (node.hasPersistentLockAndJournal()
+                                && !node.listRuns().contains(run))) {
+                    throw new IOException("the files of the run are no longer on this host");
+                }
+                var scheduled = scheduler.schedule(node);
+                var check = RevertCheck.run(node, scheduled.values().stream().flatMap(List::stream));
+                scheduled.forEach((position, actions) -> steps.put(position, check.describe(actions)));
+                for (var conflict : check.conflicts()) {
+                    var paths = Stream.concat(
+                            Stream.of(conflict.key()), conflict.action().streamAffectedPaths());
+                    var other = later.findLastRunThatChanged(paths.toList(), host);
+                    problems.add(Problem.onHost(
+                            host,
+                            "changed-since-run",
+                            conflict.message() + " after run " + run
+                                    + other.map(", by run %s"::formatted).orElse(""),
+                            other.map("run `runbook revert %s` first"::formatted)
+                                            .orElse("take that change back by hand")
+                                    + ", or leave out the host with --limit"));
+                }
+            }
+        } catch (NodeUnreachableException e) {
+            problems.add(Problem.onHost(host, "unreachable", e.formatMessageWithoutHost(host), e.advice()));
+        } catch (IOException e) {
+            problems.add(Problem.onHost(
+                    host,
+                    "not-reverted",
+                    "cannot revert run " + run + ": " + e.getMessage(),
+                    "leave out the host with --limit, or apply a runbook that describes the earlier state"));
+        }
+        return new HostRevert(steps, problems);
+    }
+}

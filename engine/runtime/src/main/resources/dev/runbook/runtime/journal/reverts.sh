@@ -1,0 +1,218 @@
+# shellcheck shell=sh disable=SC2154,SC2034,SC2086 # variables are shared with the engine; records are split into fields
+# Takes back the changes that paths.sh has recorded in a finished run (RevertPathAction.java). The files of that run stay
+# as they are. Each reverted change is an ordinary change of the new run, with a record of its own.
+
+# Reads a record of a finished run, and sets revert_original. Returns 1 if the action changed nothing.
+revert_read_record() { # run record
+    revert_run=$rb_root/runs/$1
+    [ -d "$revert_run" ] || rb_refuse "this host no longer has the files of run $1"
+    revert_record=$revert_run/path-$2 rb_record=$revert_run/path-$2
+    rb_read_path_record || return 1
+    rb_find_holding
+    revert_original=$rb_held/original
+    # The new change needs descriptor 6 for its own holding directory.
+    if [ "$rb_held" != "$rb_holding" ] && [ -d "$rb_held" ]; then
+        exec 8<&6
+        revert_original=/proc/self/fd/8/original
+    fi
+}
+
+revert_enter_parent() {
+    rb_enter_recorded_parent "$rb_path" && rb_is_on_recorded_mount || return 1
+    rb_has_identity . "${rb_recorded_parent%:*}" || rb_is_restored_directory ||
+        { [ "$(stat -c %u .)" = "${rb_recorded_parent##*:}" ] && rb_is_copy_by_revert .; }
+}
+
+# Succeeds if the finished run wrote a secret to rb_path. It has then deleted the versions between its steps.
+revert_is_secret() {
+    (set +f && grep -qsF -e " secret//$rb_path//" "$revert_run"/path-*)
+}
+
+# Succeeds if the change added a path that is gone, as a file in /tmp is after a reboot.
+revert_is_gone() { # kind
+    case $1 in created | directories | tree) ! rb_exists "$rb_path" ;; *) return 1 ;; esac
+}
+
+# Prints the newest file of the finished run that matches a test of find.
+revert_print_newest() { # test...
+    find "$revert_run" -maxdepth 1 \( "$@" \) -printf '%T@ %p\n' | sort -n | tail -n 1 | cut -d ' ' -f 2-
+}
+
+revert_check_path() { # run record
+    rb_require_own_root
+    revert_read_record "$1" "$2" || return 0
+    if [ "$rb_details" = group ]; then
+        rb_count_members "$revert_record"
+        rb_report_revert note "paths to revert in $rb_path: $rb_members"
+        while [ "$rb_members" -gt 0 ]; do
+            (revert_read_record "$1" "$2-$rb_members" || exit 0; revert_check_change $rb_details)
+            rb_members=$((rb_members - 1))
+        done
+        return 0
+    fi
+    revert_check_change $rb_details
+    set -- $rb_details
+    case $1 in
+        attributes) rb_report_revert note "$rb_path gets mode $2 and owner $3:$4" ;;
+        created | directories | tree) rb_report_revert note "$rb_path is removed" ;;
+        removed) rb_report_revert note "$rb_path is put back" ;;
+    esac
+    case $1 in created | replaced | removed) rb_report_revert_diff "$rb_path" "$revert_original" ;; esac
+}
+
+revert_check_change() { # kind details...
+    if revert_is_gone "$1"; then
+        :
+    elif ! revert_enter_parent; then
+        rb_report_revert changed "$rb_path" "the directory of $rb_path was moved, removed or replaced"
+    else
+        rb_read_version "$rb_leaf"
+        [ "$rb_version" = "$rb_left_version" ] || revert_is_work_of_command "$1" ||
+            rb_report_revert changed "$rb_path" "$rb_path was changed" "${8-}"
+        case $1 in directories | tree) revert_check_contents "$@" ;; esac
+    fi
+    case $1 in replaced | removed)
+        rb_exists "$revert_original" || revert_is_secret || rb_refuse "the retained copy of $rb_path no longer exists"
+        ;;
+    esac
+    if [ "$1" = attributes ]; then
+        rb_report_revert covers "$rb_path"
+        # The inode may have other names.
+        rb_report_revert covers "$8"
+    else
+        rb_report_revert covers-tree "$rb_path"
+    fi
+}
+
+# Succeeds if the entry last changed before the end of a later command of the same run.
+revert_is_work_of_command() { # kind
+    revert_end=$(revert_print_newest -name 'program-*.status' -newer "$revert_record")
+    [ "$1" != removed ] && [ -n "$revert_end" ] && rb_exists "$rb_leaf" && [ -z "$(find "$rb_leaf" -maxdepth 0 -cnewer "$revert_end")" ]
+}
+
+# Later steps of the run may have filled a new directory, so only what is newer than the run counts.
+revert_check_contents() { # directories|tree [version]
+    revert_end=$(revert_print_newest -name 'path-*' -o -name 'system-*' -o -name 'program-*')
+    if [ "$1" = directories ]; then
+        revert_entry=$(find "$rb_leaf" ! -type d -newer "$revert_end" -print -quit)
+    elif rb_compute_tree_version "$rb_leaf" && [ "$rb_version" = "$2" ]; then
+        return 0
+    else
+        revert_entry=$(find "$rb_leaf" -depth -cnewer "$revert_end" -print -quit)
+    fi
+    revert_entry=${revert_entry#./}
+    [ -z "$revert_entry" ] || rb_report_revert changed "$rb_path/" "${rb_parent%/}/$revert_entry was added or changed"
+}
+
+revert_path() { # record run earlier-record
+    rb_begin_path_change "$1"
+    revert_read_record "$2" "$3" || rb_exit_already_done
+    rb_record=$rb_run/path-$1
+    if [ "$rb_details" = group ]; then
+        rb_count_members "$revert_record"
+        revert_member=$rb_members
+        rb_begin_group "$1" "$rb_path"
+        while [ "$revert_member" -gt 0 ]; do
+            rb_change_member revert_path "$2" "$3-$revert_member"
+            revert_member=$((revert_member - 1))
+        done
+        rb_finish_group
+        return 0
+    fi
+    set -- $rb_details
+    if revert_is_gone "$1"; then rb_exit_already_done; fi
+    case $1 in replaced | removed)
+        if ! rb_exists "$revert_original"; then
+            revert_is_secret || rb_refuse "the retained copy of $rb_path no longer exists"
+            rb_exit_already_done
+        fi
+        ;;
+    esac
+    revert_enter_parent || rb_refuse "the directory of $rb_path was moved, removed or replaced"
+    case $1 in
+        attributes)
+            shift
+            if rb_exists "$rb_leaf"; then
+                rb_with_pinned_entry revert_attributes "$@"
+            else
+                revert_is_secret || rb_refuse "$rb_path no longer exists"
+                rb_exit_already_done
+            fi
+            ;;
+        created)
+            revert_retain_other_version
+            revert_remove_entry
+            ;;
+        replaced)
+            revert_retain_other_version
+            revert_install_original
+            ;;
+        removed)
+            ! rb_exists "$rb_leaf" || rb_refuse "$rb_path exists again"
+            revert_install_original
+            ;;
+        *)
+            if revert_has_only_own_entries "$@"; then
+                revert_remove_entry
+            else
+                rb_note "$rb_path stays, because it has contents that the reverted step did not create."
+            fi
+            ;;
+    esac
+}
+
+# Keeps a version that a command of the run has left, or that somebody has written since the last check.
+revert_retain_other_version() {
+    if [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then rb_refuse "$rb_path has become a directory"; fi
+    rb_read_version "$rb_leaf"
+    case $rb_version in absent | "$rb_left_version") ;; *) revert_is_secret || rb_retain_foreign_data link ;; esac
+}
+
+revert_has_only_own_entries() { # directories|tree [version]
+    [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ] || return 1
+    if [ "$1" = tree ]; then
+        rb_compute_tree_version "$rb_leaf" && [ "$rb_version" = "$2" ]
+    else
+        [ "$(find "$rb_leaf" -mindepth 1 -printf %y)" = "$(printf '%s' "${rb_extra#"$rb_path"}" | tr -dc / | tr / d)" ]
+    fi
+}
+
+revert_remove_entry() {
+    if rb_contains_mount "$rb_path"; then rb_refuse "cannot remove $rb_path, because a file system is mounted on $rb_item"; fi
+    rb_retain_removed_entry
+}
+
+# Only a hard link can join a file with its other names again.
+revert_install_original() {
+    rb_require_removable_names
+    rb_create_holding
+    if [ -z "$(find "$revert_original" ! -type d -links +1 -print -quit)" ] || ! cp -al -T -- "$revert_original" "$rb_held/new" 2>/dev/null; then
+        rm -rf -- "$rb_held/new"
+        cp -a -T -- "$revert_original" "$rb_held/new"
+    fi
+    find "$rb_held/new" -exec stat -c %i:%.9W -- {} + >>"$rb_run/copies"
+    if [ -d "$rb_held/new" ] && [ ! -L "$rb_held/new" ]; then
+        command sync -f "$rb_held"
+        rb_install_staged_tree
+    else
+        rb_install_staged_path public
+    fi
+}
+
+# Records the attributes as any change does, and then runs the undo of the earlier change on a copy of its record.
+revert_attributes() { # mode uid gid touch|keep accessed modified identity
+    rb_read_attributes "$rb_pinned"
+    if rb_is_copy_by_revert "$rb_pinned"; then set -- "$1" "$2" "$3" "$4" "$5" "$6" "$rb_old_identity"; fi
+    rb_compare_attributes "$rb_pinned" '' "$2" "$3"
+    rb_record_attributes "$4"
+    (
+        rb_record=$rb_record.earlier rb_staging_prefix=''
+        rm -f -- "$rb_record.attributes"
+        [ ! -e "$revert_record.attributes" ] || cp -a -T -- "$revert_record.attributes" "$rb_record.attributes"
+        rb_find_holding
+        rb_undo_pinned_attributes "$@"
+        rb_delete_record
+    )
+    rb_read_version "$rb_leaf"
+    rb_finish_path_change "$rb_version"
+}

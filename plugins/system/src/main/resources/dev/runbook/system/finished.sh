@@ -1,0 +1,152 @@
+# shellcheck shell=sh disable=SC2154,SC2034,SC2046 # variables are shared with the engine and the other files of this script
+# Takes back the changes of a finished run (RevertRecordedChange.java). The undo runs on a copy of the earlier record,
+# inside a snapshot of its own. The result is an ordinary record, which a rollback or another revert can undo.
+
+system_undo_earlier() { # run earlier-number kind record option...
+    system_earlier=$rb_root/runs/$1/${4%-*}-$2 system_kind=$3 system_record=$rb_run/$4
+    [ -d "$rb_root/runs/$1" ] || rb_refuse "this host no longer has the files of run $1"
+    shift 4
+    system_read_options "$@"
+    [ ! -e "$system_record/done" ] || return 0
+    [ -e "$system_earlier/1/before" ] || rb_exit_already_done
+    system_begin_attempt
+    if ! system_has_begun; then
+        rm -rf -- "$system_record/earlier"
+        cp -a -T -- "$system_earlier" "$system_record/earlier"
+        rm -rf -- "$system_record/earlier/earlier"
+        # Whoever waits for a program of this record must also wait for a program of the undo.
+        ln -f -- "$system_record/lock" "$system_record/earlier/lock"
+        cp -- "$system_earlier/own" "$system_record/own"
+        [ "$system_kind" != package ] || system_prepare_opposite_transaction
+    fi
+    system_begin_snapshot "$(cat "$system_earlier/1/scope")"
+    [ "$system_kind" != sysctl ] || system_sysctl_record "$system_snapshot/kernel-before"
+    (
+        system_moves=$system_record/moves system_record=$system_record/earlier system_snapshot=''
+        : >>"$system_record/notes"
+        system_close_last_snapshot
+        "system_${system_kind}_undo"
+    )
+    [ "$system_kind" != sysctl ] || system_sysctl_record "$system_snapshot/kernel-after"
+    system_end_snapshot
+    : >"$system_record/done"
+    system_notes=$(awk '!seen[$0]++' "$system_record/earlier/notes" | paste -s -d ' ')
+    [ -z "$system_notes" ] || rb_note "$system_notes"
+}
+
+system_read_opposite_transaction() { # record
+    system_choose_manager
+    system_transaction=$(awk 'NF { print $1, $3, $2 }' "$1/transaction")
+}
+
+system_refuse_without_installed_version() { # package=version
+    rb_refuse "a rollback of the revert needs ${1%=*} ${1#*=}, which is neither in a repository nor in the cache of $system_opt_use"
+}
+
+system_prepare_opposite_transaction() {
+    system_read_opposite_transaction "$system_earlier"
+    system_find_units_to_stop
+    rm -rf -- "$system_record/packages"
+    mkdir -- "$system_record/packages"
+    for system_package in $(system_select replaced); do
+        system_manager obtain "$system_package" "$system_record/packages" || system_refuse_without_installed_version "$system_package"
+    done
+    system_pending='' system_local=''
+    system_manager record_states
+    cp -- "$system_earlier/old-files" "$system_record/new-files"
+    cp -- "$system_earlier/new-files" "$system_record/old-files"
+    system_record_transaction
+}
+
+system_undo_check() { # run kind record option...
+    system_kind=$2 system_record=$rb_root/runs/$1/$3
+    shift 3
+    system_read_options "$@"
+    system_has_begun || return 0
+    [ "$system_kind" != package ] || system_check_versions
+    for system_number in $(system_list_snapshots); do
+        set -- "$system_record/$system_number"
+        while IFS=$system_tab read -r system_path system_class system_owner system_old system_new _; do
+            case $system_path in /etc/passwd | /etc/shadow | /etc/group | /etc/gshadow | /etc/sub[ug]id)
+                system_check_accounts "$1"
+                continue
+                ;;
+            esac
+            case $system_class/$system_owner/$system_old/$system_new in
+                content/own/*/-) ! rb_exists "$system_path" ;;
+                content/own/*/[fl]\ *) rb_enter_recorded_parent "$system_path" && system_matches_copy "$1/new$system_path" ;;
+                names/*/-/*) rb_report_revert note "$system_path is moved to the directory of the revert, unless it is empty" ;;
+            esac || rb_report_revert changed "$system_path" "$system_path was changed"
+            [ "$system_kind" != sysctl ] || rb_report_revert_diff "$system_path" "$1/old$system_path"
+            rb_report_revert covers "$system_path"
+        done <"$1/changes"
+    done
+}
+
+system_check_versions() {
+    system_read_opposite_transaction "$system_record"
+    system_versions=$(system_manager list_versions)
+    printf '%s\n' "$system_transaction" | while read -r system_name system_left _; do
+        system_current=$(printf '%s\n' "$system_versions" | awk -v name="$system_name" '$1 == name { print $2 }')
+        # dnf does not list a package that can be installed in several versions.
+        [ "${system_current:--}" = "$system_left" ] || [ "$system_opt_use/$system_current" = dnf/ ] ||
+            rb_report_revert changed "package $system_name" "the package $system_name was changed to ${system_current:-not installed}"
+        [ "$system_current" != "$system_left" ] || system_manager is_obtainable "$system_name=$system_left" ||
+            system_refuse_without_installed_version "$system_name=$system_left"
+        rb_report_revert covers "package $system_name"
+    done
+    system_describe_transaction | while read -r system_item; do rb_report_revert note "$system_item"; done
+}
+
+# The undo merges the account files, so only the entries of the step must be unchanged.
+system_check_accounts() { # snapshot
+    if [ ! -f "$1/old$system_path" ] || [ ! -f "$1/new$system_path" ]; then return 0; fi
+    awk -F : 'FILENAME == ARGV[1] { old[$1] = $0; names[$1]; next } FILENAME == ARGV[2] { new[$1] = $0; names[$1]; next } { now[$1] = $0 }
+        END { for (name in names) if (old[name] != new[name]) print now[name] == new[name] ? "same" : "changed", name }' \
+        "$1/old$system_path" "$1/new$system_path" "$system_path" | while read -r system_state system_name; do
+        [ "$system_state" = same ] ||
+            rb_report_revert changed "$system_path:$system_name" "the entry of $system_name in $system_path was changed"
+        rb_report_revert covers "$system_path:$system_name"
+    done
+}
+
+# Returns what a revert has moved away, such as a home directory.
+system_return_moved_paths() {
+    [ -f "$system_record/moves" ] || return 0
+    tac -- "$system_record/moves" | while IFS=$system_tab read -r system_path system_moved system_parent; do
+        rb_exists "$system_moved" || continue
+        if rb_enter_recorded_parent "$system_path" && { system_is_protected || rb_has_identity . "$system_parent" || rb_is_copy_by_revert .; }; then
+            system_move_away
+            mv -T -- "$system_moved" "$rb_leaf"
+        else
+            system_note "$system_path is still in $system_moved."
+        fi
+    done
+}
+
+system_restore_command_file_earlier() { # run earlier-number record
+    system_earlier=$rb_root/runs/$1/${3%-*}-$2
+    [ -d "$system_earlier" ] || rb_refuse "this host no longer has the files of run $1"
+    [ ! -s "$rb_run/$3/target/left" ] || return 0
+    system_entry=$system_earlier/target
+    [ ! -d "$system_earlier/link" ] || system_entry=$system_earlier/link
+    system_save_command_file "$(readlink -- "$system_entry/path")" "$3"
+    rb_mark_changed
+    rm -rf -- "$rb_run/earlier"
+    cp -a -T -- "$system_earlier" "$rb_run/earlier"
+    (system_restore_command_file earlier)
+    # The saved files count as the work of this action up to now.
+    touch -- "$rb_run/$3/saved"
+    system_record_command_file "$3"
+}
+
+system_restore_command_file_check() { # run record
+    for system_entry in "$rb_root/runs/$1/$2/link" "$rb_root/runs/$1/$2/target"; do
+        [ -d "$system_entry" ] || continue
+        rb_version=absent
+        if system_enter_command_entry "$system_entry"; then rb_read_version "$rb_leaf"; fi
+        [ "$rb_version" = "$(cat "$system_entry/left")" ] || rb_report_revert changed "$system_path" "$system_path was changed"
+        rb_report_revert_diff "$system_path" "$system_entry/original"
+        rb_report_revert covers "$system_path"
+    done
+}

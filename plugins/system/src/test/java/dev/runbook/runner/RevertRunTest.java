@@ -1,0 +1,124 @@
+package dev.runbook.runner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.runtime.execute.RunOutcome;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests the revert of finished runs, apart from the file trees that {@code RevertSequencesTest} generates. */
+class RevertRunTest extends LocalShellsTestBase {
+    private static final String WRITE =
+            "steps: [copy: {dest: 'DIR/{{ inventory_hostname }}.txt', content: %s, mode: '0644'}]";
+
+    @Test
+    void namesLaterRunAndRevertsOnceThatRunIsReverted() throws Exception {
+        var file = Files.writeString(directory.resolve("a.txt"), "original");
+        var first = apply(WRITE.formatted("first")).run();
+        var second = apply(WRITE.formatted("second")).run();
+
+        assertThat(planRevert(first, Optional.empty())).isInstanceOf(PlanResult.PreflightFailure.class);
+        assertThat(problems)
+                .map(Problem::summary)
+                .contains(file + " was changed after run " + first + ", by run " + second);
+        assertThat(file).hasContent("second");
+
+        revert(second, Optional.empty());
+        revert(first, Optional.empty());
+        assertThat(file).hasContent("original");
+        assertThat(directory.resolve("b.txt")).doesNotExist();
+    }
+
+    @Test
+    void showsDiffAndChangesNothingIfFileIsEditedAfterPlan() throws Exception {
+        var file = Files.writeString(directory.resolve("a.txt"), "original");
+        Files.setAttribute(file, "unix:mode", 0644);
+        try (var plan = (PlanResult.PreparedPlan)
+                planRevert(apply(WRITE.formatted("new")).run(), Optional.empty())) {
+            assertThat(plan.plan()
+                            .steps()
+                            .getFirst()
+                            .hosts()
+                            .firstEntry()
+                            .getValue()
+                            .diffs())
+                    .containsExactly(new StepPlan.FileDiff(file.toString(), "new", "original"));
+            Files.writeString(file, "edited");
+            assertThat(engine.apply(plan, listener).outcome()).isInstanceOf(RunOutcome.NotStartedOutcome.class);
+        }
+        assertThat(file).hasContent("edited");
+        assertThat(directory.resolve("b.txt")).hasContent("new");
+    }
+
+    @Test
+    void runsUndoCommandOnceOnEachSelectedHostAndListsIrreversibleStep() throws Exception {
+        var run = apply("""
+            steps:
+              - command:
+                  argv: [sh, -c, 'echo do >>DIR/{{ inventory_hostname }}.log']
+                  undo: [sh, -c, 'echo undo >>DIR/{{ inventory_hostname }}.log']
+              - commit: {}
+              - {name: Mark, command: {argv: [touch, DIR/mark], irreversible: true}}
+            """).run();
+
+        var revert = revert(run, Optional.of("a"));
+        assertThat(directory.resolve("b.log")).hasContent("do");
+        revert(run, Optional.empty());
+        assertThat(directory.resolve("a.log")).hasContent("do\nundo");
+        assertThat(directory.resolve("b.log")).hasContent("do\nundo");
+        assertThat(directory.resolve("mark")).exists();
+        assertThat(problems).map(Problem::summary).anyMatch(text -> text.startsWith("step 3 (Mark) cannot be undone"));
+
+        revert(revert, Optional.empty());
+        assertThat(directory.resolve("a.log")).hasContent("do\nundo\ndo");
+    }
+
+    @Test
+    void reloadsAfterRestoringFileFromBeforeCheckpoint() throws Exception {
+        Files.writeString(directory.resolve("conf"), "old");
+        var run = apply("""
+            steps:
+              - {hosts: a, copy: {dest: DIR/conf, content: new}}
+              - checkpoint: {}
+              - {hosts: a, command: {argv: [cp, DIR/conf, DIR/loaded], undo: [cp, DIR/conf, DIR/loaded]}}
+            """).run();
+        var revert = revert(run, Optional.empty());
+        assertThat(directory.resolve("loaded")).hasContent("old");
+        revert(revert, Optional.empty());
+        assertThat(directory.resolve("loaded")).hasContent("new");
+    }
+
+    @Test
+    void revertsFileThatCommandChanged() throws Exception {
+        var file = Files.writeString(directory.resolve("file"), "old");
+        var run = apply("steps: [{hosts: a, command: {argv: [sh, -c, 'echo new >DIR/file'], changes: [DIR/file]}}]")
+                .run();
+        var revert = revert(run, Optional.empty());
+        assertThat(file).hasContent("old");
+        revert(revert, Optional.empty());
+        assertThat(file).hasContent("new");
+    }
+
+    private PlanResult planRevert(String run, Optional<String> limit) throws UsageException {
+        var all = createRequest();
+        var request =
+                new RunbookLoadRequest(all.runbook(), all.inventories(), List.of(), limit, Set.of(), all.environment());
+        return engine.planRevertFromRecords(engine.findRun(run), request, problems::addAll);
+    }
+
+    private String revert(String run, Optional<String> limit) throws Exception {
+        var planned = planRevert(run, limit);
+        assertThat(planned).isInstanceOf(PlanResult.PreparedPlan.class);
+        try (var plan = (PlanResult.PreparedPlan) planned) {
+            var result = engine.apply(plan, listener);
+            assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+            return result.run();
+        }
+    }
+}
