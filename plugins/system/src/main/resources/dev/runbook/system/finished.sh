@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154,SC2034,SC2046 # variables are shared with the engine and the other files of this script
+# shellcheck shell=sh disable=SC2154,SC2034,SC2046,SC2030,SC2031 # variables are shared, and subshells protect them
 # Takes back the changes of a finished run (RevertRecordedChange.java). The undo runs on a copy of the earlier record,
 # inside a snapshot of its own. The result is an ordinary record, which a rollback or another revert can undo.
 
