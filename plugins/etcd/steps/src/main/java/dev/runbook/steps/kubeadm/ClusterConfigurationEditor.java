@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.StreamDataWriter;
@@ -183,6 +184,11 @@ final class ClusterConfigurationEditor {
         var endpoints =
                 getOrCreateSequence(getOrCreateMapping(getOrCreateMapping(root, ETCD), "external"), "endpoints");
         if (!readScalarValues(endpoints).equals(urls)) {
+            if (findYamlNode(root, ETCD, "external", "httpEndpoints").orElse(null) instanceof SequenceNode http) {
+                var updated = updateHttpEndpoints(readScalarValues(http), readScalarValues(endpoints), urls);
+                http.getValue().clear();
+                updated.forEach(url -> appendToSequence(http, createQuotedScalar(url)));
+            }
             endpoints.getValue().clear();
             urls.forEach(url -> appendToSequence(endpoints, createQuotedScalar(url)));
         }
@@ -190,6 +196,33 @@ final class ClusterConfigurationEditor {
         if (readArguments(API_SERVER).containsKey("etcd-servers")) {
             setArgument(API_SERVER, "etcd-servers", Optional.of(servers));
         }
+    }
+
+    /**
+     * Returns httpEndpoints (kubeadm 1.35, kubernetes#134890) after a change of members. A new member gets the scheme
+     * and the port of the other members. An entry that names no member, such as a load balancer, is kept.
+     */
+    private static List<String> updateHttpEndpoints(List<String> http, List<String> before, List<String> after) {
+        if (http.equals(before)) {
+            return after;
+        }
+        var oldHosts =
+                before.stream().map(ClusterConfigurationEditor::extractHost).toList();
+        var newHosts =
+                after.stream().map(ClusterConfigurationEditor::extractHost).toList();
+        var kept = http.stream()
+                .filter(url -> newHosts.contains(extractHost(url)) || !oldHosts.contains(extractHost(url)));
+        var added = http.stream()
+                .filter(url -> oldHosts.contains(extractHost(url)))
+                .limit(1)
+                .flatMap(model -> newHosts.stream()
+                        .filter(host -> !oldHosts.contains(host))
+                        .map(host -> model.replace("//" + extractHost(model), "//" + host)));
+        return Stream.concat(kept, added).distinct().toList();
+    }
+
+    private static String extractHost(String url) {
+        return url.replaceFirst("^\\w+://", "").replaceFirst("(:\\d+)?/?$", "");
     }
 
     private boolean setEtcdImage(String image) {

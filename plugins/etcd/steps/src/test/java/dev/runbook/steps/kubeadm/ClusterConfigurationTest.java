@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterConfigurationTest {
@@ -115,6 +116,25 @@ class ClusterConfigurationTest {
                         flag("etcd", "quota-backend-bytes", "1"),
                         new KubeadmSetting.EtcdImage("registry.k8s.io/etcd:3.6.5-0")))
                 .isEqualTo(before.replace("- https://a:2379", "- \"https://b:2379\"\n    - \"https://c:2379\""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://a:2379 https://b:2379, https://b:2379 https://[fd00::c]:2379",
+        "http://a:2381 http://b:2381, http://b:2381 http://[fd00::c]:2381",
+        "https://balancer:2381, https://balancer:2381"
+    })
+    void updatesHttpEndpointsWhenMemberIsReplaced(String before, String after) throws MemberConfigException {
+        var configuration = """
+            apiVersion: kubeadm.k8s.io/v1beta4
+            etcd:
+              external:
+                endpoints: ["https://a:2379", "https://b:2379"]
+                httpEndpoints: ["%s"]
+            """.formatted(before.replace(" ", "\", \""));
+
+        assertThat(edit(configuration, flag("kube-apiserver", "etcd-servers", "https://b:2379,https://[fd00::c]:2379")))
+                .endsWith("httpEndpoints:\n    - \"" + after.replace(" ", "\"\n    - \"") + "\"\n");
     }
 
     @Test
