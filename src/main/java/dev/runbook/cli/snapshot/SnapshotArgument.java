@@ -15,7 +15,7 @@ import java.nio.file.Path;
 /** A command-line argument, as the user typed it, that names a local snapshot file or a backup in a store. */
 public record SnapshotArgument(String text) {
     public static final String DESCRIPTION =
-            "A snapshot file or a copy of member/snap/db, optionally compressed with zstd or gzip, or a backup in a"
+            "A snapshot file or a copy of member/snap/db, optionally compressed with zstd or gzip or in a zip or tar archive, or a backup in a"
                     + " store, such as s3://BUCKET/prod/latest.";
 
     /** Opens the snapshot. A downloaded copy is unlinked as soon as it is open, so nothing is left on disk. */
@@ -31,7 +31,12 @@ public record SnapshotArgument(String text) {
             if (problem.isPresent()) {
                 throw new UsageException(problem.get());
             }
-            return SnapshotFile.open(backups.resolveUncompressedPath(local));
+            var copy = backups.resolveUncompressedPath(local);
+            try {
+                return SnapshotFile.open(copy);
+            } catch (InvalidSnapshotException e) {
+                throw copy.equals(local) ? e : new InvalidSnapshotException(local, e.reason());
+            }
         }
     }
 }

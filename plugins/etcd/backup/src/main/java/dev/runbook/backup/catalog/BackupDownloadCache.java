@@ -11,11 +11,9 @@ import dev.runbook.controlplane.step.BackupResolver;
 import dev.runbook.controlplane.step.SignatureStatus;
 import dev.runbook.controlplane.step.SnapshotFacts;
 import dev.runbook.formats.crypto.BackupCryptoException;
-import dev.runbook.formats.crypto.DecodingStreams;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.HashMap;
@@ -291,30 +289,21 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
         return Optional.ofNullable(origins.get(local));
     }
 
-    /** Decompresses a local file if it is compressed. */
+    /** Decompresses a local file if it is compressed or archived. */
     private Optional<Problem> decompress(Path file) {
         if (decompressedCopies.containsKey(file)) {
             return Optional.empty();
         }
         try {
-            if (!DecodingStreams.isCompressedOrEncrypted(file)) {
+            if (!SnapshotUnpacker.isPacked(file)) {
                 return Optional.empty();
             }
             notes.accept("Decompressing " + file);
             scratch.ensureExists();
             var tempDirectory = Files.createTempDirectory(scratch.path(), "snapshot");
-            var copy = tempDirectory.resolve(file.getFileName().toString().replaceFirst("(\\.(zst|gz|age))+$", ""));
-            // The decompressed size is unknown, so limit it to 90% of the free disk space to leave room for run
-            // journals.
-            long limit = Files.getFileStore(tempDirectory).getUsableSpace() / 10 * 9;
-            try (var source = Files.newInputStream(file);
-                    var plain = DecodingStreams.limitSize(
-                            DecodingStreams.openEncodedOrPlain(file.toString(), source, access.readAgeIdentities()),
-                            limit,
-                            () -> new IOException("the decompressed data exceeds " + ByteSizeFormatter.format(limit)
-                                    + " and would fill the disk"))) {
-                Files.copy(plain, copy, StandardCopyOption.REPLACE_EXISTING);
-            }
+            var copy = tempDirectory.resolve(
+                    file.getFileName().toString().replaceFirst("(\\.(zst|gz|age|zip|tar|tgz))+$", ""));
+            SnapshotUnpacker.unpack(file, access.readAgeIdentities(), copy);
             decompressedCopies.put(file, copy);
             return Optional.empty();
         } catch (BackupCryptoException | BackupException e) {

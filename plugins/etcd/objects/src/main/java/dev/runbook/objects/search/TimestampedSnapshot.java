@@ -3,6 +3,7 @@ package dev.runbook.objects.search;
 import dev.runbook.backup.catalog.Backup;
 import dev.runbook.backup.catalog.BackupFetcher;
 import dev.runbook.backup.catalog.BackupPart;
+import dev.runbook.backup.catalog.SnapshotUnpacker;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import java.io.IOException;
@@ -38,7 +39,7 @@ public record TimestampedSnapshot(
                 written,
                 file.toRealPath() + " " + Files.size(file) + " " + written,
                 List.of(),
-                () -> SnapshotFile.open(file));
+                () -> SnapshotUnpacker.openUnencrypted(file));
     }
 
     /** Creates a timestamped snapshot from a backup, which must contain a complete etcd snapshot. */
