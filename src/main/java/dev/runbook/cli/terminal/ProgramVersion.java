@@ -4,7 +4,7 @@ import picocli.CommandLine.IVersionProvider;
 
 /**
  * Provides the CLI version for {@code --version} and for reports. The launcher passes the version as a system property,
- * because it comes from the Git tag and not from the source code.
+ * because it comes from the Git tag or the pom.
  */
 public final class ProgramVersion implements IVersionProvider {
     public static String number() {

@@ -28,33 +28,36 @@ class VersionTest {
     }
 
     private String version() throws IOException, InterruptedException {
-        return StubArchive.run(directory, ISOLATED_GIT_ENVIRONMENT, "./version")
+        return StubArchive.run(directory, ISOLATED_GIT_ENVIRONMENT, "src/dist/version")
                 .output()
                 .strip();
     }
 
     @Test
-    void derivesVersionFromGitTag() throws IOException, InterruptedException {
-        Files.copy(CliRunner.home().resolve("src/dist/version"), directory.resolve("version"));
-        assertThat(directory.resolve("version").toFile().setExecutable(true)).isTrue();
-        assertThat(version()).isEqualTo("0.0.0");
+    void takesVersionFromGitTagOrElseFromPom() throws IOException, InterruptedException {
+        var script = Files.createDirectories(directory.resolve("src/dist")).resolve("version");
+        Files.copy(CliRunner.home().resolve("src/dist/version"), script);
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        Files.writeString(
+                directory.resolve("pom.xml"), "  <version>1.3.0-SNAPSHOT</version>\n      <version>9</version>\n");
+        assertThat(version()).isEqualTo("1.3.0-SNAPSHOT");
 
         git("init", "-q");
         git("add", ".");
         git("commit", "-q", "-m", "first");
-        assertThat(version()).matches("0\\.0\\.0-1-g[0-9a-f]{12}");
+        assertThat(version()).isEqualTo("1.3.0-SNAPSHOT");
 
         git("tag", "v1.2.3");
         git("tag", "another");
         assertThat(version()).isEqualTo("1.2.3");
 
         git("commit", "-q", "--allow-empty", "-m", "second");
-        assertThat(version()).matches("1\\.2\\.3-1-g[0-9a-f]{12}");
+        assertThat(version()).isEqualTo("1.3.0-SNAPSHOT");
 
         git("tag", "v1.3.0-rc.1");
         assertThat(version()).isEqualTo("1.3.0-rc.1");
 
-        Files.writeString(directory.resolve("version"), "\n", java.nio.file.StandardOpenOption.APPEND);
+        Files.writeString(script, "\n", java.nio.file.StandardOpenOption.APPEND);
         assertThat(version()).isEqualTo("1.3.0-rc.1-dirty");
     }
 }
