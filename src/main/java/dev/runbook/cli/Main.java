@@ -11,6 +11,7 @@ import dev.runbook.cli.backups.BackupsCommand;
 import dev.runbook.cli.catalog.ListRunbooksCommand;
 import dev.runbook.cli.catalog.ShowRunbookCommand;
 import dev.runbook.cli.demo.DemoCommand;
+import dev.runbook.cli.discovery.DiscoveredInventories;
 import dev.runbook.cli.discovery.InventoryCommand;
 import dev.runbook.cli.doctor.DoctorCommand;
 import dev.runbook.cli.history.HistoryCommand;
@@ -18,6 +19,8 @@ import dev.runbook.cli.history.UndeleteCommand;
 import dev.runbook.cli.inventory.FactsCommand;
 import dev.runbook.cli.manual.CompletionCommand;
 import dev.runbook.cli.manual.ManPageCommand;
+import dev.runbook.cli.options.Mixins;
+import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.prove.SimulateFailuresCommand;
 import dev.runbook.cli.runs.ResumeCommand;
 import dev.runbook.cli.runs.RevertCommand;
@@ -32,10 +35,12 @@ import dev.runbook.cli.terminal.ExternalPlugins;
 import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.ProgramVersion;
 import dev.runbook.cli.terminal.StateDirectory;
+import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.TerminalLossGuard;
+import dev.runbook.cli.usage.CommandHelp;
 import dev.runbook.cli.usage.CommandLineCorrector;
 import dev.runbook.cli.usage.CommandOverview;
-import dev.runbook.cli.usage.OptionHeadings;
+import dev.runbook.cli.usage.HostOperand;
 import dev.runbook.cli.usage.UsageErrorFormatter;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.reports.json.CliJsonOutput;
@@ -63,7 +68,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Example:",
-            "  runbook apply restore -i inventory.yml -e snapshot=backup.db",
+            "  runbook doctor root@cp1",
             "Exit codes: 0 success; 1 failed and rolled back; 2 invalid input, nothing changed; 3 manual intervention"
                     + " or a decision required; 4 interrupted; 5 hosts unreachable or pre-flight checks failed, nothing"
                     + " changed; 6 changes pending (plan --detailed-exitcode); 70 internal error, nothing changed."
@@ -114,8 +119,7 @@ public final class Main implements Runnable {
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(
-                spec.commandLine(), "no command specified; to see the shipped runbooks, run `runbook list`");
+        spec.commandLine().usage(spec.commandLine().getOut());
     }
 
     public static void main(String[] arguments) {
@@ -170,21 +174,20 @@ public final class Main implements Runnable {
                 .forEach(program::addSubcommand);
         addStandardOptions(program.getCommandSpec());
         CommandOverview.installInUsageHelp(program.getCommandSpec().usageMessage());
-        var apply = program.getSubcommands().get("apply");
-        if (apply != null) {
-            OptionHeadings.installInUsageHelp(apply.getCommandSpec().usageMessage());
-        }
         // In `-e @vars.yml`, the file contains YAML. picocli would expand the file into arguments and print them on
         // failure, so @-file expansion is disabled.
         return program.setExpandAtFiles(false);
     }
 
-    /** Adds {@code --help} and {@code --version} to a command and all its subcommands. */
+    /** Adds {@code --help}, {@code --version} and the layout of the help to a command and all its subcommands. */
     private static void addStandardOptions(CommandSpec command) {
         if (!command.mixinStandardHelpOptions()) {
             command.mixinStandardHelpOptions(true);
         }
         command.versionProvider(new ProgramVersion());
+        if (command.parent() != null) {
+            CommandHelp.install(command);
+        }
         command.subcommands().values().forEach(each -> addStandardOptions(each.getCommandSpec()));
     }
 
@@ -192,13 +195,13 @@ public final class Main implements Runnable {
     static int executeCommandLine(String... args) {
         boolean debug = List.of(args).contains("--debug");
         HostChangeTracker.clearRecordedChanges();
-        return buildCommandLine(args)
-                .setCaseInsensitiveEnumValuesAllowed(true)
+        var program = buildCommandLine(args);
+        return program.setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionStrategy(Main::runParsedCommand)
                 .setParameterExceptionHandler(Main::handleUsageError)
                 .setExecutionExceptionHandler(
                         (exception, commandLine, _) -> handleExecutionError(exception, commandLine, debug, args))
-                .execute(args);
+                .execute(HostOperand.insertInventoryOption(program.getCommandSpec(), args));
     }
 
     /** Runs a command. An unknown command is rejected even if it is followed by {@code --help}, which picocli allows. */
@@ -209,8 +212,18 @@ public final class Main implements Runnable {
                 throw new CommandLine.UnmatchedArgumentException(command, command.getUnmatchedArguments());
             }
         }
+        var last = parsed.asCommandLineList().getLast();
         try {
-            return new CommandLine.RunLast().execute(parsed);
+            if (CommandLine.printHelpIfRequested(parsed)) {
+                return ExitCode.DONE.number();
+            }
+            return DiscoveredInventories.replaceHosts(last.getCommandSpec())
+                    .map(ExitCode::number)
+                    .orElseGet(() -> new CommandLine.RunLast().execute(parsed));
+        } catch (CommandLine.PicocliException e) {
+            throw e;
+        } catch (UsageException | RuntimeException e) {
+            throw new CommandLine.ExecutionException(last, "", e);
         } catch (LinkageError | AssertionError | VirtualMachineError e) {
             // The JVM would exit with status 1, which means "rolled back".
             throw new CommandLine.ExecutionException(
@@ -226,14 +239,17 @@ public final class Main implements Runnable {
         }
     }
 
+    private static String formatError(String message) {
+        return formatCompletedError(ExternalPlugins.addOptionsToSuggestedCommands(message));
+    }
+
     /**
      * Formats an error message, indenting continuation lines. Control characters are escaped, because the message can
      * contain untrusted names from a backup.
      */
-    private static String formatError(String message) {
+    private static String formatCompletedError(String message) {
         return "runbook: "
-                + ControlCharacterEscaper.escapeLines(
-                                ExternalPlugins.addOptionsToSuggestedCommands(message), OutputStyle.PLAIN)
+                + ControlCharacterEscaper.escapeLines(message, OutputStyle.PLAIN)
                         .replaceAll("\n(?! |hint: )", "\n  ");
     }
 
@@ -253,8 +269,12 @@ public final class Main implements Runnable {
             Exception exception, CommandLine commandLine, boolean debug, String[] args) {
         var refusal = CommandError.of(exception);
         if (refusal.isPresent()) {
-            emitRejectionEvent(args, refusal.get().text(), refusal.get().code());
-            commandLine.getErr().println(formatError(refusal.get().text()));
+            var output = Mixins.find(commandLine.getCommandSpec(), OutputOptions.class)
+                    .orElseGet(OutputOptions::new);
+            var text = Terminal.forCurrentProcess(output)
+                    .completeSuggestedCommands(refusal.get().text());
+            emitRejectionEvent(args, text, refusal.get().code());
+            commandLine.getErr().println(formatCompletedError(text));
             return refusal.get().code().number();
         }
         var code = HostChangeTracker.mayHaveChangedHosts() ? ExitCode.STUCK : ExitCode.INTERNAL;

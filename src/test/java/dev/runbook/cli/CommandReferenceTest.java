@@ -3,10 +3,14 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.GoldenFiles;
+import dev.runbook.cli.usage.HostOperand;
 import java.io.IOException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 
@@ -32,6 +36,46 @@ class CommandReferenceTest {
                 .map(line -> line.strip().split(" ", 2)[0])
                 .containsExactlyInAnyOrderElementsOf(
                         program.getHelp().subcommands().keySet());
+    }
+
+    @Test
+    void showsExamplesThatParseInHelpOfEveryCommand() {
+        assertThat(listVisibleCommands(Main.buildCommandLine())).allSatisfy(command -> {
+            var name = command.getCommandSpec().qualifiedName();
+            assertThat(Stream.of(command.getCommandSpec().usageMessage().footer())
+                            .filter(line -> line.startsWith("  ")))
+                    .as(name)
+                    .isNotEmpty()
+                    .allSatisfy(example -> {
+                        assertThat(example).startsWith("  " + name);
+                        var words = example.substring("  runbook ".length()).split(" ", -1);
+                        var program = Main.buildCommandLine(words).setCaseInsensitiveEnumValuesAllowed(true);
+                        program.parseArgs(HostOperand.insertInventoryOption(program.getCommandSpec(), words));
+                    });
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        doctor 127.0.0.1                           | doctor -i 127.0.0.1
+        history ops@cp1:2222 shop                  | history -i ops@cp1:2222 shop
+        undelete localhost root@cp1 --from b.db    | undelete localhost -i root@cp1 --from b.db
+        apply -y backup root@cp1 -e to=a@b         | apply -y backup -i root@cp1 -e to=a@b
+        undelete localhost --from b.db             |
+        undelete rolebinding/shop/ann@example.com  |
+        history ann@example.com -i prod.yml        |
+        history 1200                               |
+        apply site@2.yml -l localhost              |
+        unlock root@cp1                            |
+        """)
+    void treatsOnlyHostOperandAsInventory(String typed, @Nullable String expected) {
+        var words = typed.split(" ", -1);
+
+        assertThat(String.join(
+                        " ",
+                        HostOperand.insertInventoryOption(
+                                Main.buildCommandLine(words).getCommandSpec(), words)))
+                .isEqualTo(expected == null ? typed : expected);
     }
 
     private static Stream<CommandLine> listVisibleCommands(CommandLine command) {

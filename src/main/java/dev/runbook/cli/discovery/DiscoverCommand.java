@@ -1,8 +1,5 @@
 package dev.runbook.cli.discovery;
 
-import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SensitiveString;
-import dev.runbook.cli.inventory.FactGatheringProgress;
 import dev.runbook.cli.inventory.SudoPasswordProvider;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
@@ -12,29 +9,19 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cluster.discovery.ClusterMembership;
 import dev.runbook.cluster.discovery.DiscoveredHost;
-import dev.runbook.cluster.discovery.InventoryRenderer;
-import dev.runbook.cluster.discovery.MemberHostMatcher;
 import dev.runbook.cluster.discovery.MembershipReader;
-import dev.runbook.cluster.discovery.MembershipReader.MembershipResult.MembershipReadFailure;
-import dev.runbook.cluster.facts.ClusterFactCollector;
-import dev.runbook.cluster.facts.ClusterFactCollector.CollectionResult.PartialFactsResult;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.formats.ssh.SshDestination;
 import dev.runbook.reports.json.CliJsonOutput;
 import dev.runbook.reports.json.JsonOutputEnums;
 import dev.runbook.runner.UsageException;
-import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Clock;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +37,7 @@ import picocli.CommandLine.Parameters;
                         + " hosts.")
 final class DiscoverCommand implements Callable<Integer> {
     @Parameters(
-            paramLabel = "USER@HOST[:PORT]",
+            paramLabel = "[USER@]HOST[:PORT]",
             arity = "0..1",
             description = "Any control plane host. The same SSH login is used for the other hosts.")
     @Nullable
@@ -108,18 +95,16 @@ final class DiscoverCommand implements Callable<Integer> {
                 : discovery.discover(readMemberListFromSnapshot(terminal))) {
             case ClusterDiscoverer.DiscoveryResult.DiscoveryFailure(var code) -> code.number();
             case ClusterDiscoverer.DiscoveryResult.DiscoverySuccess(var hosts) -> {
-                var found = hosts.listHosts();
-                var today = LocalDate.now(ZoneOffset.UTC);
                 writeInventory(
                         terminal,
-                        InventoryRenderer.render(hosts.membership(), found, login.variables(), today),
-                        found.stream().map(DiscoveredHost::name).toList());
+                        login.renderInventory(hosts),
+                        hosts.listHosts().stream().map(DiscoveredHost::name).toList());
                 yield ExitCode.DONE.number();
             }
         };
     }
 
-    private static SshDestination parseDestination(String text) throws UsageException {
+    static SshDestination parseDestination(String text) throws UsageException {
         return SshDestination.parse(text)
                 .orElseThrow(() -> new UsageException(text + " is not a valid host; use USER@HOST or USER@HOST:PORT"));
     }
@@ -152,107 +137,5 @@ final class DiscoverCommand implements Callable<Integer> {
 
     private static UsageException createFileExistsError(Path file) {
         return new UsageException(file + " already exists; choose another name, or move the existing file");
-    }
-
-    private record ClusterDiscoverer(Terminal terminal, SshLoginSettings login, Optional<SensitiveString> password) {
-        sealed interface DiscoveryResult {
-            record DiscoverySuccess(MemberHostMatcher hosts) implements DiscoveryResult {}
-
-            record DiscoveryFailure(ExitCode code) implements DiscoveryResult {}
-        }
-
-        /** Discovers the cluster, starting from one host. */
-        DiscoveryResult discover(String address) throws UsageException {
-            var problems = new ArrayList<Problem>();
-            try (var fleet = login.open(List.of(address), password, problems)) {
-                terminal.printProblems(problems);
-                if (fleet.nodes().isEmpty()) {
-                    return new DiscoveryResult.DiscoveryFailure(ExitCode.BAD_INPUT);
-                }
-                return switch (gatherFacts(fleet)) {
-                    case PartialFactsResult(var unreachable, var _) -> reportFailure(unreachable);
-                    case ClusterFactCollector.CollectionResult.CompleteFactsResult(var facts) -> {
-                        var first = facts.of(address);
-                        terminal.printProblems(first.problems());
-                        yield switch (new MembershipReader(fleet.node(address), first).readMembership()) {
-                            case MembershipReadFailure(var reasons) -> reportFailure(reasons);
-                            case MembershipReader.MembershipResult.MembershipReadSuccess(var roster) -> {
-                                var hosts = new MemberHostMatcher(roster, login.createSshConfigHostMatcher());
-                                hosts.addSeedHost(address, first);
-                                var found = roster.clusterId().isPresent()
-                                        ? discover(hosts)
-                                        : refreshMemberListFromRunningMember(discover(hosts));
-                                suggestJumpHost(address, found);
-                                yield found;
-                            }
-                        };
-                    }
-                };
-            }
-        }
-
-        /** Prefers the member list from a running etcd member, because a list read from disk may be out of date. */
-        private DiscoveryResult refreshMemberListFromRunningMember(DiscoveryResult found) throws UsageException {
-            var live = found instanceof DiscoveryResult.DiscoverySuccess(var hosts)
-                    ? hosts.withLiveMembership()
-                    : Optional.<MemberHostMatcher>empty();
-            return live.isPresent() ? discover(live.get()) : found;
-        }
-
-        /** Suggests the initial host as an SSH jump host, because any unreachable hosts may be on a private network. */
-        private void suggestJumpHost(String first, DiscoveryResult result) {
-            if (result instanceof DiscoveryResult.DiscoverySuccess(var hosts)
-                    && hosts.listHosts().stream()
-                            .anyMatch(host -> host.unreachableReason().isPresent())
-                    && login.variables().stream()
-                            .noneMatch(variable -> variable.name().equals("ansible_ssh_common_args"))) {
-                terminal.printNote("If these hosts are reachable only from " + first
-                        + ", use it as a jump host by adding -e ansible_ssh_common_args='-J "
-                        + login.formatDestination(first) + "'");
-            }
-        }
-
-        private DiscoveryResult reportFailure(List<Problem> problems) {
-            terminal.printProblems(problems);
-            return new DiscoveryResult.DiscoveryFailure(ExitCode.PREFLIGHT);
-        }
-
-        /** Discovers the cluster, starting from the hosts recorded in a snapshot. */
-        DiscoveryResult discover(ClusterMembership roster) throws UsageException {
-            return discover(new MemberHostMatcher(roster, login.createSshConfigHostMatcher()));
-        }
-
-        /**
-         * Queries hosts until every machine is identified or unreachable. Several rounds may be needed because a
-         * machine can have multiple addresses.
-         */
-        private DiscoveryResult discover(MemberHostMatcher hosts) throws UsageException {
-            for (var remaining = hosts.findAddressesToQuery();
-                    !remaining.isEmpty();
-                    remaining = hosts.findAddressesToQuery()) {
-                var problems = new ArrayList<Problem>();
-                try (var fleet = login.open(remaining, password, problems)) {
-                    if (fleet.nodes().isEmpty()) {
-                        terminal.printProblems(problems);
-                        return new DiscoveryResult.DiscoveryFailure(ExitCode.BAD_INPUT);
-                    }
-                    var facts = switch (gatherFacts(fleet)) {
-                        case ClusterFactCollector.CollectionResult.CompleteFactsResult(var found) -> found;
-                        case PartialFactsResult(var unreachable, var others) -> {
-                            terminal.printProblems(
-                                    unreachable.stream().map(Problem::asWarning).toList());
-                            unreachable.forEach(hosts::recordQueryResult);
-                            yield others;
-                        }
-                    };
-                    facts.hosts().forEach(hosts::recordQueryResult);
-                }
-            }
-            return new DiscoveryResult.DiscoverySuccess(hosts);
-        }
-
-        private ClusterFactCollector.CollectionResult gatherFacts(NodeSet fleet) {
-            return FactGatheringProgress.gatherFacts(terminal, fleet, Map.of(), Clock.systemUTC());
-        }
     }
 }

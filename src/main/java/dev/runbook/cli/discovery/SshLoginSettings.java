@@ -7,7 +7,9 @@ import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.inventory.SudoPasswordProvider;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
+import dev.runbook.cluster.discovery.InventoryRenderer;
 import dev.runbook.cluster.discovery.InventoryRenderer.ConnectionVariable;
+import dev.runbook.cluster.discovery.MemberHostMatcher;
 import dev.runbook.formats.ssh.SshArguments;
 import dev.runbook.formats.ssh.SshConfigFile;
 import dev.runbook.formats.ssh.SshDestination;
@@ -16,6 +18,8 @@ import dev.runbook.language.RunbookLoader;
 import dev.runbook.runner.UsageException;
 import dev.runbook.transport.NodeSet;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +44,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
             throws UsageException {
         var variables = new LinkedHashMap<String, ConnectionVariable>();
         var secrets = new LinkedHashMap<String, String>();
-        first.flatMap(SshDestination::user)
+        first.flatMap(host -> host.user().or(() -> findConfiguredUser(host.address())))
                 .ifPresent(user -> variables.put(USER, new ConnectionVariable(USER, user, "")));
         first.flatMap(SshDestination::port)
                 .ifPresent(port -> variables.put(PORT, new ConnectionVariable(PORT, port.toString(), "")));
@@ -62,11 +66,31 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
                 variables.put(name, new ConnectionVariable(name, text.substring(equals + 1), ""));
             }
         }
-        var user = Optional.ofNullable(variables.get(USER)).map(ConnectionVariable::value);
+        var user = Optional.ofNullable(variables.get(USER))
+                .map(ConnectionVariable::value)
+                .or(() -> first.map(_ -> System.getProperty("user.name")));
         if (user.isPresent() && !user.get().equals("root") && !variables.containsKey(BECOME)) {
             variables.put(BECOME, new ConnectionVariable(BECOME, "true", "root privileges are required"));
         }
         return new SshLoginSettings(List.copyOf(variables.values()), Map.copyOf(secrets), options);
+    }
+
+    /** Returns the user from the SSH configuration of a host. The other hosts may have no entry of their own. */
+    private static Optional<String> findConfiguredUser(String host) {
+        var environment = RunbookTargetOptions.readProcessEnvironment();
+        return SshConfigFile.readUserAndSystemConfigs(Optional.empty(), environment.home(), host).values().stream()
+                .flatMap(file -> file.settings().getOrDefault("user", List.of()).stream())
+                .findFirst();
+    }
+
+    /** Renders the inventory. Refuses names with templates, which come from a host and would be evaluated here. */
+    String renderInventory(MemberHostMatcher hosts) throws UsageException {
+        var found = hosts.listHosts();
+        if (found.stream().anyMatch(host -> (host.name() + host.address().orElse("")).contains("{"))) {
+            throw new UsageException(
+                    "the name or address of a member contains \"{\"; check the member list, and write the inventory by hand");
+        }
+        return InventoryRenderer.render(hosts.membership(), found, variables, LocalDate.now(ZoneOffset.UTC));
     }
 
     /**

@@ -49,7 +49,7 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
             Terminal terminal, List<Path> inventories, ConnectionOptions connections, List<String> groups)
             throws UsageException {
         if (inventories.isEmpty()) {
-            throw new UsageException("no inventory specified; use -i FILE");
+            throw new UsageException("no inventory specified; use -i FILE or -i [USER@]HOST");
         }
         var loaded = RunbookLoader.loadInventory(new CliHostConnector(connections)
                 .attachPasswordProviders(RunbookTargetOptions.buildInventoryRequest(inventories)));

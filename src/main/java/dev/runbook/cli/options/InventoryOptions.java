@@ -1,8 +1,14 @@
 package dev.runbook.cli.options;
 
+import dev.runbook.formats.ssh.SshConfigFile;
+import dev.runbook.formats.ssh.SshDestination;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -19,8 +25,34 @@ public final class InventoryOptions {
             description =
                     "An Ansible inventory in YAML or INI format, a directory of inventories, or a comma-separated host"
                             + " list such as `h1,`. Repeat the option to merge inventories, for example to add existing"
-                            + " groups to the `etcd` group. The name `simulated` selects three simulated hosts.")
+                            + " groups to the `etcd` group. The name `simulated` selects three simulated hosts."
+                            + " A command that connects to hosts also accepts [USER@]HOST, and discovers the cluster from that host.")
     List<Path> inventories = new ArrayList<>();
+
+    /**
+     * Returns whether a word is {@code [USER@]HOST[:PORT]} and not a file. A name without a user must be in the SSH
+     * configuration or resolve, so that a mistyped file name is still reported as a missing file.
+     */
+    public static boolean isHost(String word) {
+        var host = SshDestination.parse(word);
+        if (host.isEmpty()
+                || word.matches("(?s)\\d+|[-@].*|.*[/,=\\s].*|.*\\.(ya?ml|ini|json|db)")
+                || Files.exists(ShippedFileLocator.resolveInventory(Path.of(word)))) {
+            return false;
+        }
+        var name = host.get().address();
+        try {
+            return host.get().user().isPresent()
+                    || SshConfigFile.readUserAndSystemConfigs(
+                                    Optional.empty(), Path.of(System.getProperty("user.home")), name)
+                            .values()
+                            .stream()
+                            .anyMatch(SshConfigFile::definesHost)
+                    || InetAddress.getAllByName(name).length > 0;
+        } catch (UnknownHostException _) {
+            return false;
+        }
+    }
 
     public List<Path> inventories() {
         return inventories.stream().map(ShippedFileLocator::resolveInventory).toList();
@@ -29,7 +61,9 @@ public final class InventoryOptions {
     /** Returns the inventories, and fails if none were given. Used by commands that have no other source of hosts. */
     public List<Path> requireInventories() {
         if (inventories.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "Missing required option: '--inventory=FILE'");
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "no hosts specified; pass an inventory with -i FILE, or one host of the cluster with -i [USER@]HOST");
         }
         return inventories();
     }

@@ -1,6 +1,8 @@
 package dev.runbook.cli.options;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -34,9 +36,19 @@ public final class OutputOptions {
         return noColour;
     }
 
-    /** Returns the command's inventories as the user typed them, for use in hints. */
+    /** Returns the command's inventories for use in hints: as the user typed them, or as they were saved after discovery. */
     public List<String> inventoryArguments() {
         var option = command.findOption("--inventory");
-        return option == null ? List.of() : option.originalStringValues();
+        return option == null
+                ? List.of()
+                : option.<List<Path>>getValue().stream().map(Path::toString).toList();
+    }
+
+    /** Returns the arguments with which a suggested command connects to the hosts in the same way as this command. */
+    public List<String> connectionArguments() {
+        return Optional.ofNullable(command.commandLine())
+                .flatMap(line -> Mixins.find(line.getCommandSpec(), ConnectionOptions.class))
+                .map(ConnectionOptions::toArguments)
+                .orElse(List.of());
     }
 }

@@ -10,7 +10,16 @@ public final class StateDirectory {
 
     /** Opens the run state directory, which is RUNBOOK_STATE if set, and otherwise under the XDG state directory. */
     public static RunStore openRunStore() {
-        return RunStore.forDirectory(resolve("RUNBOOK_STATE", "XDG_STATE_HOME", ".local/state"));
+        return RunStore.forDirectory(resolveStateDirectory());
+    }
+
+    /** Returns the directory in which discovered inventories are saved. */
+    public static Path resolveInventoryDirectory() {
+        return resolveStateDirectory().resolve("inventories").toAbsolutePath();
+    }
+
+    private static Path resolveStateDirectory() {
+        return resolve("RUNBOOK_STATE", "XDG_STATE_HOME", ".local/state");
     }
 
     /** Returns the directory in which the indexes of backups are cached. */

@@ -23,6 +23,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * standard error.
  */
 public final class Terminal {
+    /** Matches a suggested command that connects to hosts, up to a backtick, a gap or the end of the line. */
+    private static final Pattern CONNECTING_COMMAND = Pattern.compile(
+            "(?m)(?<=^|`|: |  )runbook (?:apply|plan(?! show)|resume|rollback|revert|unlock|doctor|history|undelete"
+                    + "|facts|inventory discover|runs clean|runs(?= -))(?: (?:[\\w/.+:,@%=-]|'[^'\\n]*')++)++(?=`|$|  )");
+
     private final PrintStream out;
     private final PrintStream err;
     private final OutputStyle style;
@@ -39,6 +46,7 @@ public final class Terminal {
     private final Optional<GithubAnnotationFormatter> annotations;
     private final Optional<TerminalScreen> screen;
     private volatile List<String> inventories = List.of();
+    private volatile List<String> connectionArguments = List.of();
 
     public Terminal(
             PrintStream out,
@@ -80,6 +88,7 @@ public final class Terminal {
                         ? Optional.of(new TerminalScreen(System.out, style, Terminal::installResizeAndExitHandlers))
                         : Optional.empty());
         terminal.setDefaultInventories(options.inventoryArguments());
+        terminal.connectionArguments = options.connectionArguments();
         return terminal;
     }
 
@@ -95,9 +104,19 @@ public final class Terminal {
                 .withHint(completeSuggestedCommands(problem.next()));
     }
 
-    /** Adds the plugins and the inventories to the commands in hints, so that the user can copy them as they are. */
-    String completeSuggestedCommands(String original) {
-        var text = ExternalPlugins.addOptionsToSuggestedCommands(original);
+    private String addConnectionArguments(String text) {
+        return connectionArguments.isEmpty() || !text.contains("runbook ")
+                ? text
+                : CONNECTING_COMMAND
+                        .matcher(text)
+                        .replaceAll(command -> command.group().contains(" " + connectionArguments.getFirst())
+                                ? "$0"
+                                : "$0 " + Matcher.quoteReplacement(CommandText.formatCommandLine(connectionArguments)));
+    }
+
+    /** Adds the plugins, the inventories and the connection options to the commands in hints, so that they work as printed. */
+    public String completeSuggestedCommands(String original) {
+        var text = ExternalPlugins.addOptionsToSuggestedCommands(addConnectionArguments(original));
         return inventories.isEmpty() || !text.contains("-i INVENTORY")
                 ? text
                 : text.replace(

@@ -3,6 +3,7 @@ package dev.runbook.cli.terminal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.formats.text.OutputStyle;
@@ -12,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,6 +27,9 @@ class InventoryHintTest {
 
         @Mixin
         InventoryOptions inventory = new InventoryOptions();
+
+        @Mixin
+        ConnectionOptions connections = new ConnectionOptions();
     }
 
     private static String printHints(String... arguments) {
@@ -44,6 +50,26 @@ class InventoryHintTest {
                 .contains(
                         "runbook unlock -i hosts.yml -i 'my groups.yml'",
                         "runbook check -i hosts.yml -i 'my groups.yml'");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        next: runbook resume r1                       | next: runbook resume r1 OPTIONS
+        or: runbook rollback r1  (undoes the run)     | or: runbook rollback r1 OPTIONS  (undoes the run)
+        run `runbook apply x -e 'a=b c'` again        | run `runbook apply x -e 'a=b c' OPTIONS` again
+        `runbook runs --from-node a`, `runbook runs`  | `runbook runs --from-node a OPTIONS`, `runbook runs`
+        `runbook doctor OPTIONS --watch`              | `runbook doctor OPTIONS --watch`
+        `runbook runs watch r1`, `runbook revert`     | `runbook runs watch r1`, `runbook revert`
+        `runbook plan show saved`                     | `runbook plan show saved`
+        """)
+    void addsConnectionOptionsOnceToCommandsThatConnect(String hint, String expected) {
+        var command = new SampleCommand();
+        new CommandLine(command).parseArgs("--known-hosts", "my $hosts");
+        var options = "--known-hosts 'my $hosts'";
+
+        assertThat(Terminal.forCurrentProcess(command.output)
+                        .completeSuggestedCommands(hint.replace("OPTIONS", options)))
+                .isEqualTo(expected.replace("OPTIONS", options));
     }
 
     @Test

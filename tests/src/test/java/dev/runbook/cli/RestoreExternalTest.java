@@ -3,6 +3,7 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
@@ -10,6 +11,7 @@ import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -50,6 +52,34 @@ class RestoreExternalTest {
     @Tag("thorough")
     void restoresAndRevertsClusterOnNewestEtcdVersion() {
         assertRestoresAndReverts(DebianSuite.FORKY, LoginAccount.OPS);
+    }
+
+    @Test
+    void backsUpClusterThatIsDiscoveredFromOneKnownHost() {
+        var members = ControlPlanes.external(DebianSuite.BOOKWORM);
+        members.awaitHealthy();
+        var fleet = members.fleet();
+        var program = new CliRunner(directory.resolve("state"));
+        Function<Path, CliResult> backUp = knownHosts -> program.run(
+                "apply",
+                "backup",
+                "-y",
+                "ops@" + fleet.nodes().getLast().address(),
+                "-e",
+                "to=" + directory.resolve("backup.db"),
+                "--private-key=" + fleet.directory().resolve("id_ed25519"),
+                "--known-hosts=" + knownHosts);
+
+        assertThat(backUp.apply(Path.of("/dev/null")).expect(ExitCode.PREFLIGHT).stderr())
+                .contains("is not a known host");
+        assertThat(directory.resolve("state/inventories")).doesNotExist();
+
+        assertThat(backUp.apply(fleet.directory().resolve("known_hosts"))
+                        .expect(ExitCode.DONE)
+                        .stderr())
+                .contains("etcd1: {ansible_host: ", "etcd2: {ansible_host: ", "etcd3: {ansible_host: ");
+        assertThat(directory.resolve("state/inventories")).isDirectoryContaining("glob:**.yml");
+        assertThat(directory.resolve("backup.db")).isNotEmptyFile();
     }
 
     private void assertRestoresAndReverts(DebianSuite suite, LoginAccount login) {

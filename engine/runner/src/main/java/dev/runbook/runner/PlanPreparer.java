@@ -71,7 +71,7 @@ final class PlanPreparer {
 
     PlanResult prepare(RunIdentity run) throws UsageException {
         if (request.inventories().isEmpty()) {
-            throw new UsageException("no inventory specified; pass -i FILE");
+            throw new UsageException("no inventory specified; pass -i FILE or -i [USER@]HOST");
         }
         providers.forEach(provider -> provider.listPrefetchTasks(request, files).forEach(this::prefetch));
         return switch (new RunbookLoader(engine.catalog()).load(request)) {
