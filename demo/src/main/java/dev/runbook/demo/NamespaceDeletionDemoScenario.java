@@ -3,7 +3,7 @@ package dev.runbook.demo;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.fleet.TestCluster;
 
-/** A demo that deletes a namespace and restores the moment before, including an object that no backup has. */
+/** A demo that undoes an accident. It then deletes a namespace and restores the moment before, including an object that no backup has. */
 final class NamespaceDeletionDemoScenario implements DemoScenario {
     private static final String COLUMNS = "--output=custom-columns=KIND:.kind,NAME:.metadata.name,UID:.metadata.uid";
 
@@ -14,6 +14,25 @@ final class NamespaceDeletionDemoScenario implements DemoScenario {
         runKubectl(terminal, fleet, "create", "namespace", "shop");
         runKubectl(terminal, fleet, "--namespace=shop", "create", "configmap", "prices", "--from-literal=apple=3");
         runKubectl(terminal, fleet, "--namespace=shop", "create", "service", "clusterip", "checkout", "--tcp=80");
+        runKubectl(terminal, fleet, "create", "namespace", "blog");
+        runKubectl(terminal, fleet, "--namespace=blog", "create", "configmap", "prices", "--from-literal=advert=5");
+    }
+
+    /** Deletes objects in two namespaces with one command. */
+    void causeAccident(Terminal terminal, TestCluster fleet) {
+        runKubectl(
+                terminal, fleet, "delete", "configmaps", "--all-namespaces", "--field-selector=metadata.name=prices");
+    }
+
+    String readContent(Terminal terminal, TestCluster fleet) {
+        return runKubectl(
+                terminal,
+                fleet,
+                "get",
+                "configmaps",
+                "--all-namespaces",
+                "--field-selector=metadata.name=prices",
+                "--output=custom-columns=NAMESPACE:.metadata.namespace,NAME:.metadata.name,DATA:.data");
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.demo.ContainerDemo;
 import dev.runbook.cli.demo.DemoCommand;
 import dev.runbook.cli.history.HistoryPrinter;
+import dev.runbook.cli.history.UndoCommand;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -16,6 +17,7 @@ import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cluster.facts.ClusterLogs;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.history.ChangeGroup;
 import dev.runbook.etcd.history.ChangeSummarizer;
 import dev.runbook.etcd.history.UnreachablePointException;
 import dev.runbook.fleet.DebianSuite;
@@ -27,10 +29,12 @@ import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import picocli.CommandLine;
 
 /**
  * The container demo, which starts a test cluster in containers, runs a backup and restore scenario on it, and removes
@@ -82,8 +86,12 @@ public final class TestClusterDemo implements ContainerDemo {
         var inventories = List.of(fleet.inventory());
         var snapshot = fleet.directory().resolve("snapshot.db");
         scenario.createInitialData(terminal, fleet);
-
         terminal.println("");
+        if (scenario instanceof NamespaceDeletionDemoScenario kubernetes
+                && !undoAccident(terminal, fleet, kubernetes, connections)) {
+            terminal.println(terminal.style().red("The accident was not undone."));
+            return ExitCode.STUCK;
+        }
         printHeading(terminal, "2. Take a backup", ": runbook apply backup -i INVENTORY -e to=snapshot.db");
         var backup = run.apply(
                 DemoCommand.buildRequest(
@@ -100,7 +108,8 @@ public final class TestClusterDemo implements ContainerDemo {
 
         terminal.println("");
         var until = scenario.restoresPointInTime()
-                ? Long.toString(findRevisionBeforeDeletion(terminal, inventories, connections))
+                ? Long.toString(
+                        showHistory(terminal, inventories, connections).first().revision() - 1)
                 : "";
         printHeading(
                 terminal,
@@ -138,19 +147,37 @@ public final class TestClusterDemo implements ContainerDemo {
         return restored ? ExitCode.DONE : ExitCode.STUCK;
     }
 
-    private static long findRevisionBeforeDeletion(
-            Terminal terminal, List<Path> inventories, ConnectionOptions connections)
+    private static boolean undoAccident(
+            Terminal terminal, TestCluster fleet, NamespaceDeletionDemoScenario scenario, ConnectionOptions connections)
+            throws UsageException, IOException {
+        printHeading(terminal, "Have an accident, and undo it", " without a backup and without downtime");
+        var before = scenario.readContent(terminal, fleet);
+        scenario.causeAccident(terminal, fleet);
+        terminal.println("");
+        var range =
+                showHistory(terminal, List.of(fleet.inventory()), connections).formatRange();
+        terminal.println("$ runbook history undo " + range + " -i INVENTORY --yes");
+        var arguments = new ArrayList<>(List.of(range, "-i", fleet.inventory().toString(), "--yes"));
+        arguments.addAll(connections.toArguments());
+        boolean isUndone = new CommandLine(new UndoCommand()).execute(arguments.toArray(String[]::new)) == 0
+                && scenario.readContent(terminal, fleet).equals(before);
+        terminal.println("");
+        return isUndone;
+    }
+
+    /** Prints the history, and returns the change that it marks. */
+    private static ChangeGroup showHistory(Terminal terminal, List<Path> inventories, ConnectionOptions connections)
             throws UsageException, IOException {
         terminal.println("$ runbook history -i INVENTORY --last 5");
         try (var session =
                 ClusterSession.open(terminal, inventories, connections).orElseThrow()) {
             var history = new ClusterLogs(session.fleet(), session.facts()).readHistory();
-            var summary = new ChangeSummarizer(history.clock(), ChangeSummarizer.Detail.OVERVIEW, 5, Long.MAX_VALUE);
-            history.forEachChange(summary);
-            var deletion = new HistoryPrinter(terminal, history, Optional.empty(), List.of("-i", "INVENTORY"))
-                    .print(summary, true);
+            var summary = ChangeSummarizer.read(history, "", false, Optional.empty(), Long.MAX_VALUE, Long.MAX_VALUE);
+            var marked = new HistoryPrinter(
+                            terminal, history, Optional.empty(), List.of("-i", "INVENTORY"), Optional.of(List.of()))
+                    .print(summary, 5, true);
             terminal.println("");
-            return deletion.orElseThrow().first().revision() - 1;
+            return marked.orElseThrow();
         } catch (UnreachablePointException | InvalidSnapshotException e) {
             throw new IOException(e.getMessage(), e);
         }

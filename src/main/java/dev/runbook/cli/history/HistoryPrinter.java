@@ -8,33 +8,41 @@ import dev.runbook.etcd.history.ChangeHistory;
 import dev.runbook.etcd.history.ChangeSummarizer;
 import dev.runbook.etcd.history.LogClock;
 import dev.runbook.etcd.history.LoggedChange;
+import dev.runbook.etcd.history.ObjectChange;
 import dev.runbook.etcd.history.ReplayWindow;
 import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.reporting.json.HistoryJsonOutput;
 import dev.runbook.runtime.text.ControlCharacterEscaper;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Prints the changes in a history, and the commands that undo one of them. Values are never printed.
+ * Prints the changes in a history, and the commands that undo one of them. No value that may be secret is printed.
  *
  * @param snapshot the snapshot that the history continues
  * @param options the options with which the suggested commands reach the hosts and read the backups
+ * @param undoOptions the further options of {@code history undo}, or empty if that command does not know these groups
  */
 public record HistoryPrinter(
-        Terminal terminal, ChangeHistory history, Optional<String> snapshot, List<String> options) {
-    /** Prints the changes, and returns the change for which the commands were printed. */
-    public Optional<ChangeGroup> print(ChangeSummarizer summary, boolean prefersDeletion) {
-        var groups = summary.groups();
-        // The deletion of a namespace ends after the deletions that it causes elsewhere, such as those of volumes.
-        var selected = groups.stream()
-                .filter(group -> prefersDeletion && group.isDeletion())
-                .max(Comparator.comparingLong(group -> group.last().revision()))
-                .or(() -> groups.stream().findFirst());
+        Terminal terminal,
+        ChangeHistory history,
+        Optional<String> snapshot,
+        List<String> options,
+        Optional<List<String>> undoOptions) {
+    private static final int LISTED_CHANGES = 10;
+
+    /** Prints the newest {@code limit} groups, and the commands that undo the newest one or the probable accident. Returns that group. */
+    public Optional<ChangeGroup> print(ChangeSummarizer summary, int limit, boolean marksAccident) {
+        var all = summary.buildGroups();
+        var selected = summary.findProbableAccident(all)
+                .filter(_ -> marksAccident)
+                .or(() -> all.stream().findFirst());
+        var groups = Stream.concat(all.stream().limit(limit), selected.stream())
+                .distinct()
+                .toList();
         if (terminal.isJsonEnabled()) {
             terminal.emitJson(new HistoryJsonOutput.HistoryWindow(
                     history.firstRevision(),
@@ -54,7 +62,7 @@ public record HistoryPrinter(
                     "No matching change was found. Leases, Events and derived records are shown only with --all.");
             return selected;
         }
-        var rows = new ArrayList<>(List.of(List.of("", "TIME", "REVISION", "CHANGE")));
+        var rows = new ArrayList<>(List.of(List.of("", "TIME", "REVISIONS", "CHANGE")));
         groups.forEach(group -> rows.add(List.of(
                 group.equals(selected.get()) ? ">" : "",
                 history.clock()
@@ -65,8 +73,8 @@ public record HistoryPrinter(
                 formatRevision(group),
                 escape(group.describe()))));
         terminal.printLines(DisplayFormatter.alignColumns(rows));
-        if (summary.omitted() > 0) {
-            terminal.println("   Older changes: " + summary.omitted() + ". Use --last N to show more.");
+        if (all.size() > groups.size()) {
+            terminal.println("   Older changes: " + (all.size() - groups.size()) + ". Use --last N to show more.");
         }
         printUndoCommands(selected.get());
         return selected;
@@ -74,10 +82,20 @@ public record HistoryPrinter(
 
     private void printUndoCommands(ChangeGroup group) {
         terminal.println("");
+        if (group.changes().size() > 1 && !group.isRepetitive()) {
+            terminal.println("The change marked with > consists of:");
+            group.changes().stream()
+                    .limit(LISTED_CHANGES)
+                    .forEach(change -> terminal.println("  " + escape(change.describe())));
+            if (group.changes().size() > LISTED_CHANGES) {
+                terminal.println("  and " + (group.changes().size() - LISTED_CHANGES) + " more");
+            }
+            terminal.println("");
+        }
         terminal.println("To undo the change marked with > (select another with --revision N):");
-        buildUndeleteCommand(group)
+        buildUndoCommand(group)
                 .ifPresent(command -> terminal.printLines(
-                        List.of("  Recreate only the deleted objects, without downtime:", "    " + escape(command))));
+                        List.of("  Reverse only this change, without downtime:", "    " + escape(command))));
         terminal.printLines(buildRestoreCommand(group)
                 .map(command -> List.of(
                         "  Return the whole cluster to the revision before the change, which drops all later"
@@ -99,33 +117,22 @@ public record HistoryPrinter(
                 : Optional.empty();
     }
 
-    private Optional<String> buildUndeleteCommand(ChangeGroup group) {
-        var object = group.first().object();
+    private Optional<String> buildUndoCommand(ChangeGroup group) {
         boolean isReplaced =
                 history instanceof ReplayWindow window && window.source().copy().isPresent();
-        if (!group.isDeletion()
+        if (undoOptions.isEmpty()
                 || isReplaced
-                || object.resource().isEmpty()
-                || group.first().isRoutine(history.clock())
+                || group.first().revision() == 0
+                || group.first().object().resource().isEmpty()
                 || group.first().kind() == LoggedChange.Kind.RANGE_DELETION) {
             return Optional.empty();
         }
-        // A volume that was deleted after its claim has usually lost its disk. The plan explains how to get it back.
-        var targets = group.listEnclosingKeys().stream()
-                .filter(key -> isVolume(object) || !isVolume(RegistryKey.of(key)))
-                .map(HistoryPrinter::toArgument)
-                .toList();
-        if (targets.isEmpty()) {
-            return Optional.empty();
+        var end = new ArrayList<>(undoOptions.get());
+        snapshot.ifPresent(name -> end.addAll(List.of("--from", name)));
+        if (group.onlyCreates()) {
+            end.add("--delete-created");
         }
-        var command = new ArrayList<>(List.of("undelete"));
-        command.addAll(targets);
-        return Optional.of(formatCommand(
-                command, snapshot.map(name -> List.of("--from", name)).orElse(List.of())));
-    }
-
-    private static boolean isVolume(RegistryKey object) {
-        return object.resource().equals("persistentvolumes");
+        return Optional.of(formatCommand(List.of("history", "undo", group.formatRange()), end));
     }
 
     /** Shortens a key if that is unambiguous. Neither form can be mistaken for an option. */
@@ -146,14 +153,15 @@ public record HistoryPrinter(
         var time = history.clock().estimate(group.first().index());
         return new HistoryJsonOutput.HistoryChange(
                 group.first().revision(),
+                group.last().revision(),
                 isExact(group),
                 time.earliest(),
                 time.latest(),
-                group.isDeletion(),
+                group.has(ObjectChange.Type.DELETED),
                 group.count(),
                 group.keys(),
                 group.describe(),
-                Stream.concat(buildUndeleteCommand(group).stream(), buildRestoreCommand(group).stream())
+                Stream.concat(buildUndoCommand(group).stream(), buildRestoreCommand(group).stream())
                         .toList());
     }
 
@@ -162,9 +170,7 @@ public record HistoryPrinter(
     }
 
     private static String formatRevision(ChangeGroup group) {
-        return group.first().revision() == 0
-                ? "-"
-                : (isExact(group) ? "" : "about ") + group.first().revision();
+        return group.first().revision() == 0 ? "-" : (isExact(group) ? "" : "about ") + group.formatRange();
     }
 
     static String escape(String text) {

@@ -29,7 +29,8 @@ final class UndeleteOutputFormatter {
         for (var planned : plan.objects()) {
             var symbol = switch (planned.action()) {
                 case CREATE -> "+";
-                case OVERWRITE, RELEASE_VOLUME, LINK_OWNERS -> "~";
+                case OVERWRITE, REVERT, RELEASE_VOLUME, LINK_OWNERS -> "~";
+                case DELETE -> "x";
                 case KEEP -> "=";
                 case SKIP, OMIT -> "-";
                 case BLOCKED -> "!";
@@ -51,11 +52,11 @@ final class UndeleteOutputFormatter {
                                     .forEach(line -> lines.add(DETAIL_INDENT + line)));
         }
         plan.unrecoverable()
-                .forEach(
-                        object -> lines.add("  ! " + object + "  (deleted, but its last value is older than the log)"));
+                .forEach(object -> lines.add(
+                        "  ! " + object + "  (its earlier value is older than the log, or cannot be decoded)"));
         if (!plan.unrecoverable().isEmpty()) {
-            lines.add("hint: Pass --from with a backup that has the objects whose values are missing, or skip them with"
-                    + " --exclude.");
+            lines.add(
+                    "hint: Pass --from with a backup that has the objects whose values are missing. `undelete` can also skip them with --exclude.");
         }
         plan.unreadable().forEach(object -> lines.add("  - " + object + " cannot be decoded"));
         omitted.forEach((reason, kinds) ->

@@ -32,7 +32,19 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
      */
     public static Optional<ClusterSession> open(
             Terminal terminal, List<Path> inventories, ConnectionOptions connections) throws UsageException {
-        var selected = selectHosts(terminal, inventories, connections, List.of(ETCD_GROUP));
+        return open(terminal, inventories, connections, List.of(ETCD_GROUP));
+    }
+
+    /** Like {@link #open(Terminal, List, ConnectionOptions)}, but also includes the hosts of the API servers. */
+    public static Optional<ClusterSession> openControlPlane(
+            Terminal terminal, List<Path> inventories, ConnectionOptions connections) throws UsageException {
+        return open(terminal, inventories, connections, List.of(ETCD_GROUP, "kube_control_plane"));
+    }
+
+    private static Optional<ClusterSession> open(
+            Terminal terminal, List<Path> inventories, ConnectionOptions connections, List<String> groups)
+            throws UsageException {
+        var selected = selectHosts(terminal, inventories, connections, groups);
         return selected.isEmpty()
                 ? Optional.empty()
                 : Optional.of(connect(terminal, selected.get().hosts(), connections));

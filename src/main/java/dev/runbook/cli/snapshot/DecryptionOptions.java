@@ -1,5 +1,8 @@
 package dev.runbook.cli.snapshot;
 
+import dev.runbook.cli.inventory.ClusterSession;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.controlplane.facts.EncryptionConfigFile;
 import dev.runbook.etcd.encryption.EncryptionConfiguration;
 import dev.runbook.etcd.encryption.EncryptionConfiguration.DecryptionException;
 import dev.runbook.etcd.store.MvccKeyValue;
@@ -7,6 +10,7 @@ import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -53,8 +57,30 @@ public final class DecryptionOptions {
         return configuration.decrypt(key.keyAsBytes(), key.valueBytes());
     }
 
+    /** Returns this option for a suggested command. */
+    public List<String> toArguments() {
+        return file == null ? List.of() : List.of("--encryption-config", file.toString());
+    }
+
     public Optional<EncryptionConfiguration> loadConfiguration() throws UsageException {
         return file == null ? Optional.empty() : Optional.of(readEncryptionConfiguration(file));
+    }
+
+    /** Returns the configuration that the option names, or else that of an API server on the hosts, which stays in memory. */
+    public Optional<EncryptionConfiguration> loadConfiguration(Terminal terminal, ClusterSession session)
+            throws UsageException {
+        for (var host : session.facts().hosts().values()) {
+            var text = host.encryption().flatMap(EncryptionConfigFile::text);
+            if (file == null && text.isPresent()) {
+                try {
+                    return Optional.of(EncryptionConfiguration.parse(text.get().reveal()));
+                } catch (IllegalArgumentException e) {
+                    terminal.printNote(
+                            "warning: ignoring the encryption configuration on " + host.host() + ": " + e.getMessage());
+                }
+            }
+        }
+        return loadConfiguration();
     }
 
     private static EncryptionConfiguration readEncryptionConfiguration(Path file) throws UsageException {

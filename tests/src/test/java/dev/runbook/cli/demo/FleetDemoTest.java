@@ -39,6 +39,10 @@ class FleetDemoTest {
     void restoresTheDeletedNamespace(@TempDir Path directory) throws Exception {
         assertThat(runDemo(directory, "--kubernetes"))
                 .containsSubsequence(
+                        "2 ConfigMaps deleted in 2 namespaces",
+                        "$ runbook history undo",
+                        "the API server on",
+                        "2 restored",
                         "namespace \"shop\" deleted",
                         "namespace shop deleted",
                         "5. Check the result",

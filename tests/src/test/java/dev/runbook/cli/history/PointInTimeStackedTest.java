@@ -74,11 +74,12 @@ class PointInTimeStackedTest {
             k wait --for condition=Ready pods --all --timeout 3m
             """.formatted(WRITE_SECONDS));
         var content = shell.run(READ_CONTENT).stdout();
-        var uids = shell.run(READ_UIDS).stdout();
+
         // Compact now, so that a compaction by an API server cannot change the hash before it is recorded.
         compact(cluster);
         // The hash depends on the compaction, which a replay includes only if it precedes the last write.
-        shell.run("kubectl annotate namespace accident written=last");
+        shell.run("kubectl -n accident create configmap last");
+        var uids = shell.run(READ_UIDS).stdout();
         var deleted = fleet.sendApiRequest(first, "DELETE", "/api/v1/namespaces/accident", "")
                 .requireSuccess("delete the namespace");
         long before = JsonMapper.shared()
@@ -92,10 +93,11 @@ class PointInTimeStackedTest {
 
         var history = shell.run("runbook history HOSTS");
         assertThat(history.stdout())
-                .containsPattern("> +\\S+Z +" + (before + 1) + " +namespace accident deleted: \\d+ objects");
-        var undeleted = shell.follow(history, "runbook undelete");
+                .containsPattern("> +\\S+Z +" + (before + 1) + "-\\d+ +namespace accident deleted: \\d+ objects");
+        var undeleted = shell.run("unset KUBECONFIG; runbook undelete accident HOSTS --yes");
         assertThat(undeleted.stdout())
                 .contains(
+                        "to the API server on ",
                         "from the write-ahead log, written",
                         "had been deleted before namespaces/accident: configmaps/accident/obsolete");
         assertThat(shell.run(READ_CONTENT).stdout()).isEqualTo(content).hasLineCount(4);
@@ -158,8 +160,8 @@ class PointInTimeStackedTest {
         shell.run("kubectl create -f app.yml; " + awaitBinding + "; kubectl delete -f app.yml");
 
         var history = shell.run("runbook history HOSTS");
-        assertThat(history.stdout()).containsPattern("> .* clusterroles/app and 3 other objects deleted");
-        shell.follow(history, "runbook undelete");
+        assertThat(history.stdout()).containsPattern("> .* 4 objects deleted in namespace default");
+        shell.follow(history, "runbook history undo");
 
         assertThat(shell.run("kubectl get -f app.yml -o name").stdout()).hasLineCount(4);
         shell.run(awaitBinding + "; kubectl delete -f app.yml");

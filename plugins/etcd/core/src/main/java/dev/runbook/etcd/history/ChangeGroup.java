@@ -1,122 +1,212 @@
 package dev.runbook.etcd.history;
 
-import dev.runbook.etcd.objects.RegistryKey;
-import java.util.LinkedHashSet;
+import dev.runbook.etcd.history.ObjectChange.Type;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Changes that a user perceives as one, such as the deletion of a namespace with all of its objects. */
+/** Changes that a user perceives as one event, together with the deletions that they caused. */
 public final class ChangeGroup {
     private static final int MAX_KEYS = 20;
-    private static final String NAMESPACES = "/registry/namespaces/";
 
-    private final LoggedChange first;
-    private final boolean deletion;
-    private final Set<String> keys = new LinkedHashSet<>();
-    private final Set<String> scopes = new LinkedHashSet<>();
-    private String namespace = "";
+    /** The clients that may have changed any object, in addition to the object's oldest field manager. */
+    private static final Set<String> GENERAL_CLIENTS = Set.of("kubectl", "runbook");
+
+    private final List<ObjectChange> changes = new ArrayList<>();
+    private final List<ObjectChange> consequences = new ArrayList<>();
+    private final Map<String, ObjectChange> latestByKey = new HashMap<>();
+    private final boolean repetitive;
+    private String client = "";
+    private ObjectChange anchor;
     private LoggedChange last;
-    private long count;
 
-    ChangeGroup(LoggedChange first, boolean deletion) {
-        this.first = first;
-        this.last = first;
-        this.deletion = deletion;
+    ChangeGroup(ObjectChange first, boolean repetitive) {
+        this.repetitive = repetitive;
+        anchor = first;
+        last = first.change();
     }
 
-    void add(LoggedChange change) {
-        last = change;
-        if (change.kind() != LoggedChange.Kind.RANGE_DELETION) {
-            count++;
-            if (keys.size() < MAX_KEYS) {
-                keys.add(change.keyAsText());
-            }
-            var object = change.object();
-            namespace = namespace.isEmpty() ? object.namespace() : namespace;
-            if (scopes.size() <= MAX_KEYS) {
-                scopes.add(object.namespace().isEmpty() ? change.keyAsText() : NAMESPACES + object.namespace());
-            }
-        }
+    void add(ObjectChange next) {
+        changes.add(next);
+        latestByKey.put(next.change().key(), next);
+        client = client.isEmpty() ? next.client() : client;
+        anchor = next.type() == Type.CREATED && !next.manager().isEmpty() ? anchor : next;
+        last = next.change();
     }
 
-    /** A group spans one namespace and any cluster-scoped objects, as a typical manifest does. */
-    boolean canInclude(RegistryKey object) {
-        return namespace.isEmpty() || object.namespace().isEmpty() || namespace.equals(object.namespace());
-    }
-
-    void addAll(ChangeGroup later) {
-        last = later.last;
-        count += later.count;
-        later.keys.stream().limit(MAX_KEYS - keys.size()).forEach(keys::add);
+    void addConsequence(ObjectChange deletion) {
+        consequences.add(deletion);
+        last = deletion.change();
     }
 
     void extendTo(LoggedChange change) {
         last = change;
     }
 
+    /**
+     * Returns the change from which a pause is measured. New objects do not prolong a group of other changes, because
+     * a client that creates objects all the time would join unrelated events.
+     */
+    LoggedChange findStartOfPause(ObjectChange next) {
+        return next.type() == Type.CREATED && anchor.type() == Type.CREATED ? last : anchor.change();
+    }
+
+    /** Returns whether one client may have made this group's changes and the next change. */
+    boolean canHaveSameClient(ObjectChange next) {
+        if (repetitive
+                || first().object().resource().isEmpty()
+                        != next.change().object().resource().isEmpty()) {
+            return false;
+        }
+        if (client.isEmpty() == next.client().isEmpty()) {
+            return client.equals(next.client());
+        }
+        var known = client + next.client();
+        return GENERAL_CLIENTS.contains(known)
+                || ObjectState.of((client.isEmpty() ? anchor : next).lastValue())
+                                .managers()
+                                .indexOf(known)
+                        == 0;
+    }
+
+    /** Returns whether the next change replaces a result of this group, so that a user may want the state between them. */
+    boolean isSupersededBy(ObjectChange next) {
+        var object = next.change().object();
+        if (next.type() == Type.DELETED
+                && object.canContainObjects()
+                && changes.stream()
+                        .filter(each -> each.type() == Type.CREATED)
+                        .map(each -> each.change().object())
+                        .anyMatch(created ->
+                                object.equals(created.toNamespaceKey()) || object.equals(created.toDefinitionKey()))) {
+            return true;
+        }
+        var earlier = latestByKey.get(next.change().key());
+        return earlier != null
+                && (earlier.fields().isEmpty()
+                        || !Collections.disjoint(
+                                earlier.fields().get(), next.fields().orElse(List.of())));
+    }
+
     public LoggedChange first() {
-        return first;
+        return changes.getFirst().change();
     }
 
     public LoggedChange last() {
         return last;
     }
 
-    public boolean isDeletion() {
-        return deletion;
+    /** Returns the changes that clients requested, oldest first. */
+    public List<ObjectChange> changes() {
+        return Collections.unmodifiableList(changes);
     }
 
-    /** Returns the number of deleted keys, or the number of writes. */
+    /** Returns the deletions of the objects that a deleted object contained or controlled. */
+    public List<ObjectChange> consequences() {
+        return Collections.unmodifiableList(consequences);
+    }
+
+    public boolean has(Type type) {
+        return changes.stream().anyMatch(change -> change.type() == type);
+    }
+
+    public boolean onlyCreates() {
+        return !has(Type.DELETED) && !has(Type.CHANGED);
+    }
+
+    /** Returns whether the group deleted objects, or may be the work of a person rather than of a controller. */
+    boolean isSuspect() {
+        return client.isEmpty() || GENERAL_CLIENTS.contains(client) || has(Type.DELETED);
+    }
+
+    /** Returns whether the group consists of the writes that one client keeps making to one object. */
+    public boolean isRepetitive() {
+        return repetitive;
+    }
+
+    /** Returns the number of changes, including their consequences. */
     public long count() {
-        return count;
+        return (long) changes.size() + consequences.size();
     }
 
     /** Returns the first 20 keys. */
     public List<String> keys() {
-        return List.copyOf(keys);
+        return Stream.concat(changes.stream(), consequences.stream())
+                .map(each -> each.change().keyAsText())
+                .distinct()
+                .limit(MAX_KEYS)
+                .toList();
     }
 
-    /**
-     * Returns at most 20 keys whose objects are, or contain, all deleted objects. The list is empty if more keys would be
-     * needed.
-     */
-    public List<String> listEnclosingKeys() {
-        if (isCascading()) {
-            return List.of(first.keyAsText());
-        }
-        if (count == keys.size()) {
-            return keys();
-        }
-        return scopes.size() <= MAX_KEYS ? List.copyOf(scopes) : List.of();
+    /** Returns the revisions as {@code FIRST-LAST}, or the only revision. */
+    public String formatRange() {
+        return first().revision() + (last.revision() == first().revision() ? "" : "-" + last.revision());
     }
 
-    /** Returns whether this is the deletion of a namespace or a CustomResourceDefinition through the API. */
-    public boolean isCascading() {
-        return deletion
-                && first.kind() == LoggedChange.Kind.WRITE
-                && first.object().canContainObjects();
-    }
-
-    /** Describes the changes without their values. The text may contain control characters. */
+    /** Describes the changes without any value that may be secret. The text may contain control characters. */
     public String describe() {
-        var object = first.object();
-        if (first.kind() == LoggedChange.Kind.RANGE_DELETION) {
-            return first.describe() + (count == 0 ? "" : ": at least " + formatCount(count, "key"));
+        return describeChanges() + (client.isEmpty() ? "" : ", by " + client);
+    }
+
+    private String describeChanges() {
+        var head = changes.getFirst();
+        var object = first().object();
+        if (first().kind() == LoggedChange.Kind.RANGE_DELETION) {
+            return first().describe() + (count() == 1 ? "" : ": at least " + formatCount(count() - 1, "key"));
         }
-        if (isCascading()) {
-            return (object.resource().equals("namespaces") ? "namespace " : "CustomResourceDefinition ") + object.name()
-                    + " deleted" + (count == 1 ? "" : ": " + formatCount(count - 1, "object"));
+        if (repetitive) {
+            return object + " changed " + changes.size() + " times";
         }
-        if (deletion) {
-            return object
-                    + (count == 1
-                            ? ""
-                            : " and "
-                                    + formatCount(
-                                            count - 1, object.resource().isEmpty() ? "other key" : "other object"))
-                    + " deleted";
+        if (changes.size() == 1 && head.type() == Type.DELETED && object.canContainObjects()) {
+            return (object.isDefinition() ? "CustomResourceDefinition " : "namespace ") + object.name() + " deleted"
+                    + (consequences.isEmpty() ? "" : ": " + formatCount(consequences.size(), "object"));
         }
-        return count == 1 ? first.describe() : count + " writes, starting with " + object;
+        if (changes.size() > 1 && object.resource().isEmpty()) {
+            boolean onlyDeletes = !has(Type.CHANGED) && !has(Type.CREATED);
+            return object + " and " + formatCount(changes.size() - 1, "other key")
+                    + (onlyDeletes ? " deleted" : " changed");
+        }
+        return (changes.size() == 1 ? head.describe() : countObjects())
+                + (consequences.isEmpty() ? "" : ", with " + formatCount(consequences.size(), "dependent object"));
+    }
+
+    private String countObjects() {
+        var parts = new ArrayList<String>();
+        for (var type : Type.values()) {
+            var kinds = latestByKey.values().stream()
+                    .filter(each -> each.type() == type)
+                    .sorted(Comparator.comparingLong(each -> each.change().revision()))
+                    .collect(Collectors.groupingBy(
+                            each -> each.change().object().resource(), LinkedHashMap::new, Collectors.toList()))
+                    .values();
+            if (!kinds.isEmpty()) {
+                parts.add((kinds.size() > 2
+                                ? formatCount(
+                                        kinds.stream().mapToLong(List::size).sum(), "object")
+                                : kinds.stream()
+                                        .map(same -> same.getFirst().formatCount(same.size()))
+                                        .collect(Collectors.joining(" and ")))
+                        + " " + type.verb());
+            }
+        }
+        var namespaces = changes.stream()
+                .map(each -> each.change().object().namespace())
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .toList();
+        return String.join(", ", parts)
+                + switch (namespaces.size()) {
+                    case 0 -> "";
+                    case 1 -> " in namespace " + namespaces.getFirst();
+                    default -> " in " + namespaces.size() + " namespaces";
+                };
     }
 
     private static String formatCount(long number, String noun) {

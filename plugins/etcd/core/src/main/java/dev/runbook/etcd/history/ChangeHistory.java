@@ -1,6 +1,7 @@
 package dev.runbook.etcd.history;
 
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.snapshot.KeyspaceView;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -11,6 +12,9 @@ public interface ChangeHistory {
     void forEachChange(Consumer<LoggedChange> visitor) throws InvalidSnapshotException;
 
     LogClock clock();
+
+    /** Returns the keys at the start or at the end of the period, or empty if no database could be read. */
+    Optional<KeyspaceView> keyspace();
 
     /** Returns the revision before the first change, or 0 if it is unknown. */
     long firstRevision();

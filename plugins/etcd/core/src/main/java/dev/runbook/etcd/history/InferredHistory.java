@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -23,6 +24,10 @@ public final class InferredHistory implements ChangeHistory {
     private final WriteAheadLog.Span entries;
     private final Optional<KeyspaceView> database;
     private final LogClock clock;
+
+    /** The revision at which the cluster began: 1, or the revision to which the last restore raised it. */
+    private final long initialRevision;
+
     private final Outcome[] outcomes;
 
     /** The revision after each entry, or 0 if it is unknown. */
@@ -36,6 +41,7 @@ public final class InferredHistory implements ChangeHistory {
             throws InvalidSnapshotException {
         this.entries = entries;
         database = current.map(SnapshotContents::keys);
+        initialRevision = database.isPresent() ? database.get().findBumpedRevision() : 1;
         clock = new LogClock(entries, entries.lastIndex());
         long applied = current.map(snapshot -> snapshot.summary().progress().consistentIndex())
                 .orElse(Long.MAX_VALUE);
@@ -141,7 +147,7 @@ public final class InferredHistory implements ChangeHistory {
     private void countBackward(int start, int end) {
         var between = Arrays.asList(outcomes).subList(start + 1, end + 1);
         int doubtful = Collections.frequency(between, Outcome.DOUBTFUL);
-        long floor = start < 0 ? 1 : revisions[start];
+        long floor = start < 0 ? initialRevision : revisions[start];
         long unexplained = revisions[end] - floor - Collections.frequency(between, Outcome.CHANGE);
         if (unexplained == 0) {
             Collections.replaceAll(between, Outcome.DOUBTFUL, Outcome.NO_CHANGE);
@@ -178,6 +184,14 @@ public final class InferredHistory implements ChangeHistory {
     }
 
     private void visit(long storedAfter, Consumer<LoggedChange> visitor) throws InvalidSnapshotException {
+        visitLog(visitor);
+        if (database.isPresent()) {
+            visitDatabase(database.get(), storedAfter, visitor);
+        }
+    }
+
+    private void visitLog(Consumer<LoggedChange> visitor) {
+        var values = new HashMap<String, MemorySegment>();
         var inference = new OutcomeInference(new OutcomeInference.Listener() {
             @Override
             public void onChange(
@@ -187,8 +201,11 @@ public final class InferredHistory implements ChangeHistory {
                     var source = estimated.get(position)
                             ? LoggedChange.Source.LOG_WITH_ESTIMATED_REVISION
                             : LoggedChange.Source.LOG;
-                    visitor.accept(
-                            new LoggedChange(index, revisions[position], source, kind, key, value, previousRevision));
+                    boolean isCreation = kind == LoggedChange.Kind.WRITE && previousRevision == 0;
+                    var previous = Optional.ofNullable(values.put(key, value))
+                            .or(() -> Optional.of(MemorySegment.NULL).filter(_ -> isCreation));
+                    visitor.accept(new LoggedChange(
+                            index, revisions[position], source, kind, key, value, previousRevision, previous));
                 }
             }
         });
@@ -196,20 +213,40 @@ public final class InferredHistory implements ChangeHistory {
         for (int position = 0; position < revisions.length && revisions[position] <= compacted; position++) {
             applyEntry(inference, position);
         }
-        if (database.isPresent()) {
-            database.get().forEachChange((revision, key) -> {
-                if (revision.main() > storedAfter) {
-                    visitor.accept(new LoggedChange(
-                            findIndex(revision.main()),
-                            revision.main(),
-                            LoggedChange.Source.DATABASE,
-                            revision.tombstone() ? LoggedChange.Kind.DELETION : LoggedChange.Kind.WRITE,
-                            WalRequest.toKey(key.name()),
-                            key.value(),
-                            0));
-                }
-            });
-        }
+    }
+
+    private void visitDatabase(KeyspaceView keys, long storedAfter, Consumer<LoggedChange> visitor)
+            throws InvalidSnapshotException {
+        // To save memory, only the keys that are changed again have their values tracked.
+        var values = new HashMap<String, Optional<MemorySegment>>();
+        long compacted = compactRevision();
+        keys.forEachChange((revision, key) -> {
+            if (revision.main() > compacted && key.version() != 1) {
+                values.put(WalRequest.toKey(key.name()), Optional.empty());
+            }
+        });
+        keys.forEachChange((revision, key) -> {
+            var name = WalRequest.toKey(key.name());
+            var previous =
+                    key.version() == 1 ? Optional.of(MemorySegment.NULL) : values.getOrDefault(name, Optional.empty());
+            values.replace(name, Optional.of(key.value()));
+            if (revision.main() > storedAfter) {
+                visitor.accept(new LoggedChange(
+                        findIndex(revision.main()),
+                        revision.main(),
+                        LoggedChange.Source.DATABASE,
+                        revision.tombstone() ? LoggedChange.Kind.DELETION : LoggedChange.Kind.WRITE,
+                        name,
+                        key.value(),
+                        0,
+                        previous));
+            }
+        });
+    }
+
+    @Override
+    public Optional<KeyspaceView> keyspace() {
+        return database;
     }
 
     private long findIndex(long revision) {
@@ -229,7 +266,7 @@ public final class InferredHistory implements ChangeHistory {
     @Override
     public long firstRevision() {
         long inLog = revisions.length == 0 ? lastRevision() : revisions[0] - countRevisions(0);
-        return lastRevision() == 0 ? 0 : Math.max(1, Math.min(inLog, compactRevision()));
+        return lastRevision() == 0 ? 0 : Math.max(initialRevision, Math.min(inLog, compactRevision()));
     }
 
     @Override

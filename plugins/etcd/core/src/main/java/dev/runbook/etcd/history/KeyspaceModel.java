@@ -232,7 +232,8 @@ final class KeyspaceModel {
                 next.version() == 0 ? LoggedChange.Kind.DELETION : LoggedChange.Kind.WRITE,
                 key,
                 next.value(),
-                old.modRevision()));
+                old.modRevision(),
+                Optional.of(old.value())));
     }
 
     private Optional<Set<String>> findLease(long id) {

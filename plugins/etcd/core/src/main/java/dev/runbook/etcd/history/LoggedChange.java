@@ -3,6 +3,7 @@ package dev.runbook.etcd.history;
 import dev.runbook.etcd.objects.RegistryKey;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -13,9 +14,17 @@ import java.util.Set;
  * @param key the key, with one ISO 8859-1 character for each byte
  * @param value the new value, which is empty for a deletion
  * @param previousRevision the revision of the key's previous value, or 0 if it is unknown
+ * @param previousValue the value before the change, which has no bytes if the key did not exist. Empty if it is unknown.
  */
 public record LoggedChange(
-        long index, long revision, Source source, Kind kind, String key, MemorySegment value, long previousRevision) {
+        long index,
+        long revision,
+        Source source,
+        Kind kind,
+        String key,
+        MemorySegment value,
+        long previousRevision,
+        Optional<MemorySegment> previousValue) {
     private static final Set<String> ROUTINE_RESOURCES = Set.of("leases", "events", "masterleases", "peerserverleases");
 
     public enum Kind {
@@ -47,8 +56,7 @@ public record LoggedChange(
      * does not show that, because other applications also have keys such as {@code /shop/events/2026/1}.
      */
     public boolean isRoutine(LogClock clock) {
-        return key.equals("compact_rev_key")
-                || (clock.isKubernetesKey(key) && isRoutineObject(key));
+        return key.equals("compact_rev_key") || (clock.isKubernetesKey(key) && isRoutineObject(key));
     }
 
     /** Returns whether the etcd key of a Kubernetes object belongs to a Lease or an Event. */

@@ -4,7 +4,9 @@ import dev.runbook.etcd.bbolt.CorruptPageException;
 import dev.runbook.etcd.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.store.ProtobufView;
+import dev.runbook.etcd.wal.WalRequest;
 import java.lang.foreign.MemorySegment;
+import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
@@ -12,35 +14,51 @@ import tools.jackson.databind.JsonNode;
  * The metadata that shows what a write of a Kubernetes object means.
  *
  * @param terminating whether the object has a deletion timestamp
- * @param controlled whether a controller owns the object
- * @param generation the number that increases with each change of the specification, or 0 if the kind has none
+ * @param controller the UID of the controlling owner, or an empty string
+ * @param managers the names in {@code managedFields}
  */
-public record ObjectState(boolean terminating, boolean controlled, long generation) {
-    private static final ObjectState UNKNOWN = new ObjectState(false, false, 0);
+public record ObjectState(boolean terminating, String uid, String controller, List<String> managers) {
+    private static final ObjectState UNKNOWN = new ObjectState(false, "", "", List.of());
     private static final MemorySegment PROTOBUF_PREFIX = MemorySegment.ofArray(new byte[] {'k', '8', 's', 0});
 
-    /** Reads a stored value. All components are false or 0 if the value is encrypted or is not an object. */
+    /** Reads a stored value. All components are false or empty if the value is encrypted or is not an object. */
     public static ObjectState of(MemorySegment value) {
         try {
             return findProtobufObject(value)
                     .map(object -> object.getMessage(1))
                     .map(metadata -> new ObjectState(
                             metadata.getBytes(9).byteSize() > 0,
-                            metadata.getMessages(13).stream().anyMatch(owner -> owner.getLong(6) != 0),
-                            metadata.getLong(7)))
+                            WalRequest.toKey(metadata.getBytes(5)),
+                            metadata.getMessages(13).stream()
+                                    .filter(owner -> owner.getLong(6) != 0)
+                                    .map(owner -> WalRequest.toKey(owner.getBytes(4)))
+                                    .findFirst()
+                                    .orElse(""),
+                            metadata.getMessages(17).stream()
+                                    .map(entry -> WalRequest.toKey(entry.getBytes(1)))
+                                    .toList()))
                     .or(() -> findJsonObject(value)
                             .map(object -> object.path("metadata"))
                             .map(metadata -> new ObjectState(
                                     metadata.hasNonNull("deletionTimestamp"),
+                                    metadata.path("uid").asString(""),
                                     metadata.path("ownerReferences")
                                             .valueStream()
-                                            .anyMatch(owner ->
-                                                    owner.path("controller").asBoolean(false)),
-                                    metadata.path("generation").asLong(0))))
+                                            .filter(owner ->
+                                                    owner.path("controller").asBoolean(false))
+                                            .map(owner -> owner.path("uid").asString(""))
+                                            .findFirst()
+                                            .orElse(""),
+                                    metadata.path("managedFields").findValuesAsString("manager"))))
                     .orElse(UNKNOWN);
         } catch (CorruptPageException notAnObject) {
             return UNKNOWN;
         }
+    }
+
+    /** Returns whether a controller owns the object. */
+    public boolean controlled() {
+        return !controller.isEmpty();
     }
 
     /** Unwraps a protobuf object. Unlike {@link StoredObject}, this copies nothing, because a log has many values. */

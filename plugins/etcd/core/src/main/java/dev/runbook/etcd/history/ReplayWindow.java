@@ -3,6 +3,7 @@ package dev.runbook.etcd.history;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.history.UnreachablePointException.Reason;
 import dev.runbook.etcd.identity.MemberId;
+import dev.runbook.etcd.snapshot.KeyspaceView;
 import dev.runbook.etcd.snapshot.SnapshotFile.SnapshotContents;
 import dev.runbook.etcd.wal.ReplayLogWriter;
 import dev.runbook.etcd.wal.WalRequest;
@@ -82,6 +83,11 @@ public final class ReplayWindow implements ChangeHistory {
     /** Describes the gaps and the damage that were found in the logs. */
     public List<String> obstacles() {
         return obstacles;
+    }
+
+    @Override
+    public Optional<KeyspaceView> keyspace() {
+        return Optional.of(snapshot.keys());
     }
 
     @Override

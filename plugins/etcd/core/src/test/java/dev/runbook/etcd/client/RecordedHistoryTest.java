@@ -15,6 +15,7 @@ import dev.runbook.etcd.history.ChangeSummarizer;
 import dev.runbook.etcd.history.InferredHistory;
 import dev.runbook.etcd.history.LoggedChange;
 import dev.runbook.etcd.history.MemberLog;
+import dev.runbook.etcd.history.ObjectChange;
 import dev.runbook.etcd.history.RecoveryTarget;
 import dev.runbook.etcd.history.ReplayWindow;
 import dev.runbook.etcd.history.ReplayWindowFinder;
@@ -39,7 +40,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -122,39 +123,22 @@ class RecordedHistoryTest {
         }
     }
 
+    /** If these deletions were listed separately, the suggested commands would undo only the last one (kubectl#1774). */
     @Test
-    void groupsDeletionsAcrossUnrelatedWritesButNotAcrossPauses() throws Exception {
-        var shop = "/registry/configmaps/shop/";
-        for (var name : List.of("a", "b", "later")) {
-            renewLease(name.equals("later") ? 60 : 0);
-            send(shop + name, send(shop + name, 0, "value"), "");
-            send("/registry/configmaps/other/" + name, 0, "value");
-        }
-
-        assertThat(listDeletions())
-                .map(ChangeGroup::keys)
-                .containsExactly(List.of(shop + "later"), List.of(shop + "a", shop + "b"));
-    }
-
-    /** If these deletions were listed separately, the suggested restore would undo only the last one. */
-    @Test
-    void groupsDeletionsOfOneNamespaceWithClusterScopedObjects() throws Exception {
-        var keys = new ArrayList<>(List.of("clusterroles/shop"));
-        IntStream.range(0, 25).forEach(number -> keys.add("configmaps/shop/c" + number));
-        keys.addAll(List.of("persistentvolumes/data", "configmaps/other/a"));
-        renewLease(0);
+    void groupsDeletionsAcrossNamespacesAndUnrelatedWritesButNotAcrossPauses() throws Exception {
+        var keys = Stream.of("clusterroles/shop", "configmaps/shop/a", "configmaps/other/a", "configmaps/shop/later")
+                .map(key -> "/registry/" + key)
+                .toList();
         for (var key : keys) {
-            send("/registry/" + key, send("/registry/" + key, 0, "value"), "");
+            send(key, 0, "value");
+        }
+        for (var key : keys) {
+            renewLease(key.endsWith("later") ? 60 : 0);
+            send(key, revisions.getOrDefault(key, 0L), "");
+            send("/application" + key.hashCode(), 0, "value");
         }
 
-        assertThat(listDeletions())
-                .map(ChangeGroup::listEnclosingKeys)
-                .containsExactly(
-                        List.of("/registry/configmaps/other/a"),
-                        List.of(
-                                "/registry/clusterroles/shop",
-                                "/registry/namespaces/shop",
-                                "/registry/persistentvolumes/data"));
+        assertThat(listDeletions()).map(ChangeGroup::keys).containsExactly(keys.subList(3, 4), keys.subList(0, 3));
     }
 
     @Test
@@ -172,9 +156,10 @@ class RecordedHistoryTest {
     private List<ChangeGroup> listDeletions() throws Exception {
         try (var current = SnapshotFile.open(saveSnapshot(etcd, directory.resolve("now.db")))) {
             var history = new InferredHistory(readLog().lastSpan(), Optional.of(current.read()));
-            var summary = new ChangeSummarizer(history.clock(), ChangeSummarizer.Detail.OVERVIEW, 20, Long.MAX_VALUE);
-            history.forEachChange(summary);
-            return summary.groups().stream().filter(ChangeGroup::isDeletion).toList();
+            var summary = ChangeSummarizer.read(history, "", false, Optional.empty(), Long.MAX_VALUE, Long.MAX_VALUE);
+            return summary.buildGroups().stream()
+                    .filter(group -> group.has(ObjectChange.Type.DELETED))
+                    .toList();
         }
     }
 

@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.etcd.wal.WriteAheadLog;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Uses the order in which Kubernetes 1.34 deletes keys. */
 class ChangeSummarizerTest {
     private static final String DEFINITION = "apiextensions.k8s.io/customresourcedefinitions/foos.ex.io";
 
+    private final Map<String, MemorySegment> values = new HashMap<>();
     private final List<LoggedChange> changes = new ArrayList<>();
 
     /** The suggested command must bring back the custom resources (velero#1633). */
@@ -56,13 +60,18 @@ class ChangeSummarizerTest {
                 kind,
                 "/registry/" + key,
                 MemorySegment.ofArray(value.getBytes(UTF_8)),
-                0));
+                0,
+                Optional.ofNullable(values.put(key, MemorySegment.ofArray(value.getBytes(UTF_8))))));
     }
 
     private List<String> summarize(ChangeSummarizer.Detail detail) {
         var summary = new ChangeSummarizer(
-                new LogClock(new WriteAheadLog(List.of()).lastSpan(), 0), detail, 20, Long.MAX_VALUE);
+                new LogClock(new WriteAheadLog(List.of()).lastSpan(), 0),
+                detail,
+                Optional.empty(),
+                Long.MAX_VALUE,
+                Long.MAX_VALUE);
         changes.forEach(summary);
-        return summary.groups().stream().map(ChangeGroup::describe).toList();
+        return summary.buildGroups().stream().map(ChangeGroup::describe).toList();
     }
 }

@@ -1,9 +1,12 @@
 package dev.runbook.objects.undelete;
 
+import com.google.common.net.HostAndPort;
+import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.internal.KubeConfigUtils;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -27,6 +30,8 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -54,7 +59,7 @@ public final class ApiClient implements AutoCloseable {
 
     private final HttpClient http;
     private final String server;
-    private final String context;
+    private final String description;
     private final Map<String, JsonNode> discoveryCache = new ConcurrentHashMap<>();
 
     /** A Kubernetes resource type in an API version that the cluster serves. */
@@ -74,10 +79,10 @@ public final class ApiClient implements AutoCloseable {
         }
     }
 
-    private ApiClient(HttpClient http, String server, String context) {
+    private ApiClient(HttpClient http, String server, String description) {
         this.http = http;
         this.server = server;
-        this.context = context;
+        this.description = description;
     }
 
     /**
@@ -85,16 +90,12 @@ public final class ApiClient implements AutoCloseable {
      */
     public static ApiClient create(Kubeconfig kubeconfig) throws UndeleteException {
         var config = kubeconfig.load();
-        config.setUserAgent("runbook");
-        // Disable the client library's retries. After a retried create request, it would be unclear which client
-        // created the object.
-        config.setRequestRetryBackoffLimit(0);
         var name = config.getCurrentContext().getName();
         try {
-            return new ApiClient(
-                    new JdkHttpClientFactory().newBuilder(config).build(),
-                    config.getMasterUrl().replaceAll("/$", ""),
-                    name);
+            return create(
+                    config,
+                    new JdkHttpClientFactory(),
+                    config.getMasterUrl().replaceAll("/$", "") + " (context " + name + ")");
         } catch (KubernetesClientException | IllegalArgumentException e) {
             throw new UndeleteException(
                     "cannot use the settings of kubeconfig context " + name + ": " + describeCause(e),
@@ -102,9 +103,62 @@ public final class ApiClient implements AutoCloseable {
         }
     }
 
-    /** Returns the URL of the API server and the name of the kubeconfig context. */
+    /**
+     * Creates a client for the API server on a host. A host is not trusted to name local files or commands, so only the
+     * certificates and the key that its kubeconfig embeds are used. They stay in memory.
+     *
+     * @param tunnel the IP address and the port at which the API server is reached
+     */
+    public static ApiClient createForHost(String host, String kubeconfig, HostAndPort tunnel) throws UndeleteException {
+        var factory = new JdkHttpClientFactory() {
+            @Override
+            protected void additionalConfig(java.net.http.HttpClient.Builder builder) {
+                // The certificate does not name the tunnel, so it is verified against a name that every API server has.
+                var parameters = new SSLParameters();
+                parameters.setServerNames(List.of(new SNIHostName("kubernetes.default.svc")));
+                builder.sslParameters(parameters);
+            }
+        };
+        try {
+            var file = KubeConfigUtils.parseConfigFromString(kubeconfig);
+            var user = file.getUsers().getFirst().getUser();
+            var config = Config.empty();
+            config.setMasterUrl("https://" + tunnel);
+            config.setCaCertData(Objects.requireNonNull(
+                    file.getClusters().getFirst().getCluster().getCertificateAuthorityData()));
+            config.setClientCertData(Objects.requireNonNull(user.getClientCertificateData()));
+            config.setClientKeyData(user.getClientKeyData());
+            config.setClientKeyAlgo(Config.getKeyAlgorithm(null, user.getClientKeyData()));
+            return create(config, factory, "the API server on " + host);
+        } catch (RuntimeException invalid) {
+            // The parser's message can quote a line that contains a credential.
+            throw new UndeleteException(
+                    "admin.conf on " + host + " does not embed a usable CA, client certificate and key",
+                    "pass --kubeconfig FILE");
+        }
+    }
+
+    private static ApiClient create(Config config, JdkHttpClientFactory factory, String description) {
+        config.setUserAgent("runbook");
+        // Disable the client library's retries. After a retried create request, it would be unclear which client
+        // created the object.
+        config.setRequestRetryBackoffLimit(0);
+        return new ApiClient(
+                factory.newBuilder(config).build(), config.getMasterUrl().replaceAll("/$", ""), description);
+    }
+
+    /** Returns whether the API server responds and accepts the credentials. */
+    public boolean isResponding() {
+        try {
+            return getJsonWithRetries("/api").isPresent();
+        } catch (ApiException unusable) {
+            return false;
+        }
+    }
+
+    /** Names the API server, and the kubeconfig context if one is used. */
     String describeCluster() {
-        return server + " (context " + context + ")";
+        return description;
     }
 
     /** Reads a Kubernetes object from the API server, or returns empty if the object does not exist. */
@@ -189,6 +243,15 @@ public final class ApiClient implements AutoCloseable {
     ApiObject patch(ApiObject live, String subresource, ObjectNode patch, WriteOptions options) throws ApiException {
         patch.withObjectProperty("metadata").put("uid", live.uid());
         return sendWriteRequest("PATCH", buildObjectPath(live) + subresource + options.toQuery(), live, patch);
+    }
+
+    /** Deletes an object, unless it has been changed or replaced since it was read. */
+    void delete(ApiObject live) throws ApiException {
+        var options = JSON.createObjectNode().put("propagationPolicy", "Background");
+        options.putObject("preconditions")
+                .put("uid", live.uid())
+                .put("resourceVersion", live.getText("/metadata/resourceVersion"));
+        sendWriteRequest("DELETE", buildObjectPath(live), live, options);
     }
 
     private ObjectNode toServedApiVersion(ApiObject object) throws ApiException {

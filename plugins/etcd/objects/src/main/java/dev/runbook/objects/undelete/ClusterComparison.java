@@ -26,6 +26,10 @@ final class ClusterComparison {
      */
     private static final Set<String> NOT_OVERWRITTEN = Set.of("Job.batch", "Pod", ApiObject.CLAIM, ApiObject.VOLUME);
 
+    /** The reason for keeping an object that was created again with other content. */
+    static final String DIFFERS =
+            "the object exists, but differs from the recovered version; pass --overwrite to revert it";
+
     private final ObjectSource source;
     private final ApiClient client;
     private final UndeleteOptions options;
@@ -258,9 +262,7 @@ final class ClusterComparison {
         }
         return options.overwrite()
                 ? new RestoreDecision(Action.OVERWRITE, "the object in the cluster differs from the recovered version")
-                : new RestoreDecision(
-                        Action.KEEP,
-                        "the object exists, but differs from the recovered version; pass --overwrite to revert it");
+                : new RestoreDecision(Action.KEEP, DIFFERS);
     }
 
     private boolean isOwnerExcludedFromRestore(JsonNode ownerReference) {

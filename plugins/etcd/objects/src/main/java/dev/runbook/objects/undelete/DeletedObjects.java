@@ -41,7 +41,7 @@ final class DeletedObjects implements ObjectSource {
             Set.of("foregroundDeletion", "orphan", "customresourcecleanup.apiextensions.k8s.io");
 
     /** Matches the objects that Kubernetes creates again by itself, so that the loss of their values does not matter. */
-    private static final Pattern RECREATED =
+    static final Pattern RECREATED =
             Pattern.compile("configmaps/[^/]+/kube-root-ca\\.crt|serviceaccounts/[^/]+/default");
 
     private static final int MAX_NAMES = 10;
@@ -148,7 +148,7 @@ final class DeletedObjects implements ObjectSource {
     }
 
     /** Recovers an object from the write that began its deletion, which may be the only write of it in the log. */
-    private static Optional<MemorySegment> removeDeletionMarks(byte[] value) {
+    static Optional<MemorySegment> removeDeletionMarks(byte[] value) {
         return UnstructuredObject.tryDecode(StoredObject.of(value))
                 .filter(object -> object.undecoded().isEmpty())
                 .map(object -> {
@@ -244,6 +244,10 @@ final class DeletedObjects implements ObjectSource {
 
     @Override
     public List<ObjectIndexEntry> loadIndex() {
+        return buildIndex(values);
+    }
+
+    static List<ObjectIndexEntry> buildIndex(Map<String, MemorySegment> values) {
         return values.entrySet().stream()
                 .map(entry -> ObjectIndexEntry.of(
                         entry.getKey(), new MvccKeyValue(MemorySegment.NULL, 0, 0, 0, 0, entry.getValue()), null))

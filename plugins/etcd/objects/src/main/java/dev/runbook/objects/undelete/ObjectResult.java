@@ -13,6 +13,8 @@ public record ObjectResult(String object, Outcome outcome, String reason) {
         RESTORED,
         /** An existing Kubernetes object was updated and then read back from the API server. */
         CHANGED,
+        /** The object was deleted, because its creation was undone. */
+        DELETED,
         /** The Kubernetes object was created or updated, but did not become ready before the timeout. */
         NOT_READY,
         SKIPPED,

@@ -1,9 +1,11 @@
 package dev.runbook.objects.undelete;
 
+import dev.runbook.etcd.objects.FieldChanges;
 import dev.runbook.etcd.objects.TransientObjectFilter;
 import dev.runbook.objects.undelete.ObjectResult.Outcome;
 import dev.runbook.objects.undelete.PlannedObject.Action;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,9 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class ObjectWriter {
     private static final Pattern NODE_PORT_FIELD = Pattern.compile("spec\\.ports\\[(\\d+)]\\.nodePort");
+
+    private static final String CHANGED_AFTER_PLANNING =
+            "another client changed the object after planning; run the command again for a new plan";
 
     private final PlannedObject planned;
     private final ApiClient client;
@@ -109,7 +114,7 @@ final class ObjectWriter {
                 written = object;
                 isStatusPending = false;
             }
-            if (planned.action() != Action.RELEASE_VOLUME) {
+            if (!EnumSet.of(Action.RELEASE_VOLUME, Action.REVERT, Action.DELETE).contains(planned.action())) {
                 if (planned.object().ownerReferences().stream()
                         .anyMatch(
                                 owner -> awaitedUids.contains(owner.path("uid").asString("")))) {
@@ -146,6 +151,11 @@ final class ObjectWriter {
         return switch (planned.action()) {
             case CREATE -> createObject();
             case OVERWRITE -> overwriteObject(readObjectIfUnchanged());
+            case REVERT -> revertFields();
+            case DELETE -> {
+                client.delete(readObjectIfUnchanged());
+                yield planned.object();
+            }
             case RELEASE_VOLUME -> releasePersistentVolume();
             case LINK_OWNERS -> readObjectIfUnchanged();
             case KEEP, SKIP, OMIT, BLOCKED ->
@@ -214,8 +224,19 @@ final class ObjectWriter {
                         && current.getText("/spec/claimRef/uid").equals(expected.getText("/spec/claimRef/uid"))
                         && current.normalizeForComparison(planned.restoresStatus())
                                 .hasSameFields(expected.normalizeForComparison(planned.restoresStatus())))
-                .orElseThrow(() -> new ApiException(
-                        412, "another client changed the object after planning; run the command again for a new plan"));
+                .orElseThrow(() -> new ApiException(412, CHANGED_AFTER_PLANNING));
+    }
+
+    private ApiObject revertFields() throws ApiException {
+        var expected = planned.live().orElseThrow();
+        var current = client.get(expected).filter(object -> object.uid().equals(expected.uid()));
+        var conflicts = new ArrayList<String>();
+        var reverted = current.map(object ->
+                FieldChanges.revert(planned.object().fields(), expected.fields(), object.fields(), conflicts::add));
+        if (reverted.isEmpty() || !conflicts.isEmpty()) {
+            throw new ApiException(412, CHANGED_AFTER_PLANNING);
+        }
+        return client.replace(new ApiObject(reverted.get()), options);
     }
 
     private ApiObject overwriteObject(ApiObject current) throws ApiException {
@@ -352,6 +373,9 @@ final class ObjectWriter {
                             + (isStatusPending ? "status was" : "owner references or field managers were")
                             + " not restored: " + problem);
         }
+        if (planned.action() == Action.DELETE) {
+            return toResult(Outcome.DELETED, planned.reason());
+        }
         var failure = live.findFailure(response);
         if (failure.isPresent()) {
             return toResult(
@@ -381,7 +405,26 @@ final class ObjectWriter {
         reasons.addAll(notes);
         var differences = desired.normalizeForComparison(false)
                 .findMissingOrDifferentFields(current.get().normalizeForComparison(false));
-        if (!differences.isEmpty() && planned.action() != Action.RELEASE_VOLUME) {
+        if (planned.action() == Action.REVERT) {
+            // Other clients may have changed the fields that were not reverted.
+            var reverted = FieldChanges.find(
+                            planned.object().fields(),
+                            planned.live().orElseThrow().fields())
+                    .stream()
+                    .map(FieldChanges.Field::path)
+                    .toList();
+            var lost = FieldChanges.find(
+                            planned.object().fields(), current.get().fields())
+                    .stream()
+                    .map(FieldChanges.Field::path)
+                    .filter(reverted::contains)
+                    .toList();
+            if (!lost.isEmpty()) {
+                return toResult(
+                        Outcome.FAILED,
+                        "a webhook or another client changed these fields again: " + String.join(", ", lost));
+            }
+        } else if (!differences.isEmpty() && planned.action() != Action.RELEASE_VOLUME) {
             reasons.add("the cluster changed or dropped these fields: " + String.join(", ", differences));
         }
         var outcome = planned.action() == Action.CREATE ? Outcome.RESTORED : Outcome.CHANGED;

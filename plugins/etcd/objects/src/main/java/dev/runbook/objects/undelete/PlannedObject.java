@@ -36,6 +36,10 @@ public record PlannedObject(
         CREATE,
         /** Reverts an existing Kubernetes object to its state in the backup. */
         OVERWRITE,
+        /** Sets the fields in which the object differs from the live object, and keeps later changes of other fields. */
+        REVERT,
+        /** Deletes an object whose creation is undone. */
+        DELETE,
         /**
          * Removes the UID of a deleted claim from a retained PersistentVolume, so that the restored claim can bind to
          * it.
@@ -57,7 +61,7 @@ public record PlannedObject(
 
         public boolean changesCluster() {
             return switch (this) {
-                case CREATE, OVERWRITE, RELEASE_VOLUME, LINK_OWNERS -> true;
+                case CREATE, OVERWRITE, REVERT, DELETE, RELEASE_VOLUME, LINK_OWNERS -> true;
                 case KEEP, SKIP, OMIT, BLOCKED -> false;
             };
         }
@@ -79,25 +83,38 @@ public record PlannedObject(
 
     /** Returns the YAML of a Kubernetes object before and after the restore, if the object is overwritten. */
     public Optional<Change> findChange() {
-        return live.filter(_ -> action == Action.OVERWRITE).map(current -> {
-            var before = current.normalizeForComparison(restoresStatus).fields();
-            var after = object.normalizeForComparison(restoresStatus).fields().put("apiVersion", current.apiVersion());
-            if (object.isType("Secret")) {
-                redactSecretValues(before.path("data"), after.path("data"));
-                // kubectl and other tools store a copy of the Secret data in an annotation.
-                redactSecretValues(before.at("/metadata/annotations"), after.at("/metadata/annotations"));
-            }
-            return new Change(toSortedYaml(before), toSortedYaml(after));
-        });
+        return live.filter(_ -> action == Action.OVERWRITE || action == Action.REVERT)
+                .map(current -> {
+                    var before = selectComparedFields(current);
+                    var after = selectComparedFields(object).put("apiVersion", current.apiVersion());
+                    if (object.isType("Secret")) {
+                        redactSecretValues(before.path("data"), after.path("data"));
+                        // kubectl and other tools store a copy of the Secret data in an annotation.
+                        redactSecretValues(before.at("/metadata/annotations"), after.at("/metadata/annotations"));
+                    }
+                    return new Change(toSortedYaml(before), toSortedYaml(after));
+                });
     }
 
-    private static void redactSecretValues(JsonNode before, JsonNode after) {
+    /** A reverted object is not created again, so the diff must include the fields that a creation changes or omits. */
+    private ObjectNode selectComparedFields(ApiObject version) {
+        if (action != Action.REVERT) {
+            return version.normalizeForComparison(restoresStatus).fields();
+        }
+        var fields = version.copy().fields().without("status");
+        fields.withObjectProperty("metadata").retain("name", "namespace", "labels", "annotations");
+        return fields;
+    }
+
+    private void redactSecretValues(JsonNode before, JsonNode after) {
         if (after instanceof ObjectNode values) {
             values.properties()
                     .forEach(entry -> entry.setValue(values.stringNode(
                             entry.getValue().equals(before.path(entry.getKey()))
                                     ? "(hidden)"
-                                    : "(hidden, from the backup)")));
+                                    : action == Action.REVERT
+                                            ? "(hidden, the earlier value)"
+                                            : "(hidden, from the backup)")));
         }
         if (before instanceof ObjectNode values) {
             values.properties().forEach(entry -> entry.setValue(values.stringNode("(hidden)")));

@@ -1,6 +1,7 @@
 package dev.runbook.objects.undelete;
 
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.objects.ObjectPathArgument;
 import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.etcd.objects.RestoreStage;
 import dev.runbook.etcd.objects.StoredObject;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** The selected Kubernetes objects in one backup, together with their dependencies. */
@@ -145,6 +147,23 @@ public final class RelatedObjects {
         }
         related.addDependencies();
         return Optional.of(related).filter(_ -> !related.objects.isEmpty() || !related.unreadable.isEmpty());
+    }
+
+    /** Collects the objects with the given etcd keys and their dependencies, in the Kubernetes cluster to which {@code sample} belongs. */
+    static RelatedObjects collectKeys(ObjectSource source, List<String> keys, String sample)
+            throws IOException, InvalidSnapshotException {
+        var targets =
+                keys.stream().map(ObjectPathArgument::parseObjectOrNamespace).toList();
+        var related = new RelatedObjects(
+                source, new ObjectSelection(targets, Optional.empty(), Optional.empty(), List.of(), List.of()));
+        related.indexObjectsOfTargetCluster(
+                source.loadIndex(),
+                Stream.concat(Stream.of(sample), keys.stream()).toList());
+        for (var key : keys) {
+            related.addObject(RegistryKey.of(key), SelectionReason.CONTENT, "");
+        }
+        related.addDependencies();
+        return related;
     }
 
     /**

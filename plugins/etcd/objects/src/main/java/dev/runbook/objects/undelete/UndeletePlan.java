@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A plan for restoring deleted Kubernetes objects. Nothing is ever deleted, so there is no rollback. After a failure,
+ * A plan for restoring deleted Kubernetes objects. There is no rollback. After a failure,
  * running the command again restores the remaining objects.
  *
  * @param source the backup or the history that the objects come from

@@ -75,7 +75,7 @@ public record UndeletePlanner(
         if (options.overwrite() && !deleted.hasDeletionOfSelectedObject()) {
             throw new UndeleteException(
                     "found no deletion of " + describeSelection() + " in " + deleted.describe(),
-                    "to revert an object that was only modified, pass --from with a backup from before the change");
+                    "to revert an object that was only modified, find the change with `runbook history`");
         }
         var related = RelatedObjects.collect(deleted, selection)
                 .orElseThrow(() -> new UndeleteException(
@@ -91,7 +91,7 @@ public record UndeletePlanner(
         if (options.overwrite()) {
             warnings.add(
                     "with -i, --overwrite reverts only objects that were deleted and created again. To revert other"
-                            + " changes, use --from without -i");
+                            + " changes, find them with `runbook history`");
         }
         // A copy in another namespace keeps the UID of its original until it is written.
         var origins = new HashMap<String, String>();
@@ -155,7 +155,7 @@ public record UndeletePlanner(
      * instead of failing.
      */
     private Optional<String> checkClusterIdentity(RelatedObjects related) throws IOException, InvalidSnapshotException {
-        var problem = findClusterIdentityMismatch(related.findSystemNamespace());
+        var problem = findClusterIdentityMismatch(client, related.findSystemNamespace(), "the backup");
         if (problem.isPresent() && !options.allowOtherCluster()) {
             throw new UndeleteException(
                     problem.get(),
@@ -165,18 +165,19 @@ public record UndeletePlanner(
         return problem;
     }
 
-    private Optional<String> findClusterIdentityMismatch(Optional<ApiObject> inBackup) throws ApiException {
-        var unverified = "cannot verify that the backup comes from " + client.describeCluster() + ": ";
+    static Optional<String> findClusterIdentityMismatch(ApiClient client, Optional<ApiObject> inBackup, String source)
+            throws ApiException {
+        var unverified = "cannot verify that " + source + " comes from " + client.describeCluster() + ": ";
         if (inBackup.isEmpty()) {
-            return Optional.of(unverified + "the backup has no readable kube-system namespace");
+            return Optional.of(unverified + source + " has no readable kube-system namespace");
         }
         try {
             var uid = client.get(inBackup.get()).map(ApiObject::uid).orElse("no UID");
             return uid.equals(inBackup.get().uid())
                     ? Optional.empty()
-                    : Optional.of("the backup comes from a different cluster than " + client.describeCluster()
+                    : Optional.of(source + " comes from a different cluster than " + client.describeCluster()
                             + ": the namespace kube-system has the UID "
-                            + inBackup.get().uid() + " in the backup and " + uid + " in the cluster");
+                            + inBackup.get().uid() + " in " + source + " and " + uid + " in the cluster");
         } catch (ApiException e) {
             if (e.code() != 403) {
                 throw e;

@@ -154,7 +154,7 @@ public sealed interface BackupJsonOutput extends EtcdJsonOutput {
             @Doc("The object, in the form KIND.GROUP NAMESPACE/NAME.")
             String object,
 
-            @Doc("The outcome for the object: `restored`, `changed`, `not ready`, `skipped` or `failed`.")
+            @Doc("The outcome for the object: `restored`, `changed`, `deleted`, `not ready`, `skipped` or `failed`.")
             String outcome,
 
             @Doc("The reason for the outcome, followed by any notes.")

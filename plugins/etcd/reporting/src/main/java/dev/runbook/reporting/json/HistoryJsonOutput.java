@@ -27,6 +27,9 @@ public sealed interface HistoryJsonOutput extends EtcdJsonOutput {
             @Doc("The revision of the first change in the group, or 0 if it is unknown.")
             long revision,
 
+            @Doc("The revision of the last change in the group, or 0 if it is unknown.")
+            long lastRevision,
+
             @Doc("Whether the revision is exact. Without a snapshot, it may be an estimate.")
             boolean exact,
 
@@ -36,9 +39,9 @@ public sealed interface HistoryJsonOutput extends EtcdJsonOutput {
             @Doc("The time of the first Lease renewal after the change.")
             Optional<Instant> latest,
 
-            boolean deletion,
+            @Doc("Whether the group includes a deletion.") boolean deletion,
 
-            @Doc("The number of deleted keys, or the number of writes.")
+            @Doc("The number of changes, including the deletions that they caused.")
             long count,
 
             @Doc("The first 20 etcd keys.") List<String> keys,

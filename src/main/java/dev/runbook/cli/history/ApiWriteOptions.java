@@ -1,0 +1,169 @@
+package dev.runbook.cli.history;
+
+import com.google.common.net.HostAndPort;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.step.Durations;
+import dev.runbook.cli.inventory.ClusterSession;
+import dev.runbook.cli.options.ConfirmOptions;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.HostChangeTracker;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.controlplane.facts.ApiServerFacts;
+import dev.runbook.controlplane.model.KubeadmFiles;
+import dev.runbook.objects.undelete.ApiClient;
+import dev.runbook.objects.undelete.Kubeconfig;
+import dev.runbook.objects.undelete.ObjectResult;
+import dev.runbook.objects.undelete.PlannedObject;
+import dev.runbook.objects.undelete.UndeleteException;
+import dev.runbook.objects.undelete.UndeleteExecutor;
+import dev.runbook.objects.undelete.UndeletePlan;
+import dev.runbook.reporting.json.BackupJsonOutput;
+import dev.runbook.runner.UsageException;
+import dev.runbook.transport.shell.PemFileReader;
+import dev.runbook.transport.shell.RemoteShellNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options and the steps that the commands share which write objects through an API server. */
+final class ApiWriteOptions {
+    @Option(names = "--dry-run", description = "Show the objects that would be restored, without changing anything.")
+    boolean dryRun;
+
+    @Mixin
+    ConfirmOptions confirm = new ConfirmOptions();
+
+    @Option(
+            names = "--kubeconfig",
+            paramLabel = "FILE",
+            description =
+                    "The kubeconfig file of the cluster. Default: with -i, admin.conf on a control plane host, over SSH. Otherwise, $KUBECONFIG or ~/.kube/config.")
+    @Nullable
+    Path kubeconfig;
+
+    @Option(
+            names = "--context",
+            paramLabel = "NAME",
+            description = "The kubeconfig context to use. Default: the current context.")
+    @Nullable
+    String context;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            description =
+                    "How long to wait for restored workloads and PersistentVolumeClaims to become ready. Use 0s to"
+                            + " skip waiting (default: 2m).")
+    String wait = "2m";
+
+    @Option(
+            names = "--drop-unknown-fields",
+            description =
+                    "Drop any fields that runbook or the API server does not recognize, and restore the rest of each"
+                            + " object.")
+    boolean dropUnknownFields;
+
+    /** Connects to an API server on the hosts, unless the user selected a kubeconfig or no host has a usable one. */
+    ApiClient connect(Terminal terminal, Optional<ClusterSession> session) throws UndeleteException, UsageException {
+        parseWait();
+        if (session.isPresent() && kubeconfig == null && context == null) {
+            for (var host : session.get().facts().hosts().values()) {
+                var client = ApiServerFacts.of(host)
+                        .flatMap(server ->
+                                connectOverSsh(terminal, session.get().fleet().node(host.host()), server));
+                if (client.isPresent()) {
+                    return client.get();
+                }
+            }
+        }
+        return ApiClient.create(new Kubeconfig(
+                Optional.ofNullable(kubeconfig), Optional.ofNullable(context), System.getenv(), System.err));
+    }
+
+    private static Optional<ApiClient> connectOverSsh(
+            Terminal terminal, dev.runbook.transport.Node node, ApiServerFacts server) {
+        if (!(node instanceof RemoteShellNode host)) {
+            return Optional.empty();
+        }
+        try {
+            var credentials = String.join(
+                    "",
+                    new PemFileReader(host)
+                            .readPemFiles(List.of(KubeadmFiles.ADMIN))
+                            .values());
+            var tunnel = host.getOrOpenTunnel(
+                    server.flag("bind-address")
+                            .filter(address -> !address.matches("[0.:]+"))
+                            .orElse("127.0.0.1"),
+                    server.flag("secure-port")
+                            .filter(port -> port.matches("[0-9]{1,5}"))
+                            .map(Integer::parseInt)
+                            .orElse(6443));
+            var client = ApiClient.createForHost(
+                    host.name(), credentials, HostAndPort.fromParts(tunnel.host(), tunnel.port()));
+            if (client.isResponding()) {
+                return Optional.of(client);
+            }
+            client.close();
+            terminal.printNote("Skipping the API server on " + host.name()
+                    + ", which does not respond or does not accept admin.conf");
+        } catch (IOException | NodeUnreachableException e) {
+            terminal.printNote("Skipping the API server on " + host.name() + ": " + e.getMessage());
+        }
+        return Optional.empty();
+    }
+
+    private Duration parseWait() throws UsageException {
+        return Durations.parse(wait)
+                .orElseThrow(() ->
+                        new UsageException("--wait " + wait + " is not a valid duration; use a value such as 5m"));
+    }
+
+    ExitCode confirmAndExecute(Terminal terminal, UndeletePlan plan, ApiClient client)
+            throws IOException, UsageException, InterruptedException {
+        terminal.printLines(UndeleteOutputFormatter.formatPlan(plan));
+        var changes = plan.objectsToChange().stream()
+                .map(planned -> planned.object().toString())
+                .toList();
+        if (dryRun || (changes.isEmpty() && !plan.hasBlockedObjects())) {
+            terminal.println(
+                    changes.isEmpty() && !plan.hasBlockedObjects()
+                            ? "There is nothing to restore."
+                            : "Nothing was changed.");
+            terminal.emitJson(new BackupJsonOutput.UndeleteResult(changes, !dryRun, List.of()));
+            return plan.hasBlockedObjects() ? ExitCode.STUCK : ExitCode.DONE;
+        }
+        boolean deletes = plan.objects().stream().anyMatch(planned -> planned.action() == PlannedObject.Action.DELETE);
+        if (!changes.isEmpty()
+                && !confirm.assumeYes()
+                && !terminal.confirm("Restore the objects marked with + or ~"
+                        + (deletes ? ", and delete those marked with x?" : "?"))) {
+            return ExitCode.BAD_INPUT;
+        }
+        HostChangeTracker.markHostsChanged();
+        var results = new ArrayList<>(UndeleteExecutor.execute(plan, client, parseWait(), terminal::printNote));
+        plan.unrecoverable()
+                .forEach(object -> results.add(new ObjectResult(
+                        object,
+                        ObjectResult.Outcome.FAILED,
+                        "its earlier value is older than the log, or cannot be decoded")));
+        terminal.printLines(UndeleteOutputFormatter.formatResults(results));
+        boolean isComplete = UndeleteOutputFormatter.areAllSuccessful(results);
+        terminal.emitJson(new BackupJsonOutput.UndeleteResult(
+                changes,
+                isComplete,
+                results.stream()
+                        .map(result -> new BackupJsonOutput.UndeletedObject(
+                                result.object(),
+                                UndeleteOutputFormatter.formatOutcome(result.outcome()),
+                                result.reason()))
+                        .toList()));
+        return isComplete ? ExitCode.DONE : ExitCode.STUCK;
+    }
+}
