@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.LocalKubernetes;
 import dev.runbook.etcd.encryption.EncryptionConfiguration;
+import dev.runbook.etcd.history.ChangeGroup;
+import dev.runbook.etcd.history.ChangeSummarizer;
 import dev.runbook.etcd.history.InferredHistory;
+import dev.runbook.etcd.history.ObjectChange;
 import dev.runbook.etcd.identity.MemberId;
 import dev.runbook.etcd.objects.ObjectPathArgument;
 import dev.runbook.etcd.snapshot.SnapshotFile;
@@ -18,11 +21,13 @@ import dev.runbook.objects.search.SnapshotIndexCache;
 import dev.runbook.objects.search.TimestampedSnapshot;
 import dev.runbook.objects.undelete.ApiClient;
 import dev.runbook.objects.undelete.Kubeconfig;
+import dev.runbook.objects.undelete.ObjectResult;
 import dev.runbook.objects.undelete.ObjectSelection;
 import dev.runbook.objects.undelete.UndeleteExecutor;
 import dev.runbook.objects.undelete.UndeleteOptions;
 import dev.runbook.objects.undelete.UndeletePlan;
 import dev.runbook.objects.undelete.UndeletePlanner;
+import dev.runbook.objects.undelete.UndoPlanner;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -34,13 +39,21 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
-/** Recovers objects of a real API server whose values are spread over etcd's history, a partly purged log and a backup. */
+/** Undoes accidents on a real API server, and recovers objects whose values are spread over etcd's history, a partly purged log and a backup. */
 @Tag("fleet")
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
@@ -53,17 +66,182 @@ class UndeleteFromHistoryTest {
             providers: [aescbc: {keys: [{name: test, secret: "%s"}]}]
         """.formatted(Base64.getEncoder().encodeToString(new byte[32]));
 
+    /** Use {@code -Daccidents=100} for a longer run. */
+    private static final int ACCIDENTS = Integer.getInteger("accidents", 3);
+
+    private static final String APPLICATION = """
+            ---
+            {apiVersion: v1, kind: ConfigMap, metadata: {name: kept, labels: {app: web}}, data: {applied: '1', patched: '1'}}
+            ---
+            {apiVersion: v1, kind: ConfigMap, metadata: {name: pruned, labels: {app: web}}, data: {key: value}}
+            ---
+            {apiVersion: v1, kind: Secret, metadata: {name: web, labels: {app: web}}, stringData: {password: canary}}
+            ---
+            {apiVersion: v1, kind: Service, metadata: {name: web, labels: {app: web}}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+            ---
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: web, labels: {app: web}}
+            spec:
+              selector: {matchLabels: {app: web}}
+              template:
+                metadata: {labels: {app: web}}
+                spec: {containers: [{name: web, image: 'web:1', env: [{name: A, value: a}, {name: B, value: b}]}]}
+            """;
+
+    /** Each mistake changes other fields, so that any selection of them is one accident. They run in this order. */
+    private static final List<String> MISTAKES = List.of(
+            "kubectl -n $ns scale deployment web --replicas 0",
+            "kubectl -n $ns patch secret web -p '{\"data\": null}'",
+            "kubectl -n $ns set image deployment/web web=web:2",
+            "kubectl -n $ns patch configmap kept -p 'data: {patched: mistake, added: mistake}'",
+            "kubectl -n $ns set env deployment/web A-",
+            "kubectl label services -A -l app=web mistake=true",
+            "head -n 2 app.yml | sed s/applied:../'&2'/ | kubectl -n $ns apply -f - --prune -l app=web --prune-allowlist core/v1/ConfigMap",
+            "kubectl -n $ns delete service/web secret/web",
+            "kubectl delete deployments -A -l app=web");
+
     @TempDir
-    private Path directory;
+    private static Path directory;
+
+    private static LocalKubernetes cluster;
+    private static Instant time = Instant.parse("2026-03-01T03:00:00Z");
+
+    @BeforeAll
+    static void startCluster() throws IOException {
+        cluster = new LocalKubernetes(directory);
+        // Without the Lease of the API server, only the tests advance the time in the log.
+        cluster.start("--feature-gates=APIServerIdentity=false", "--encryption-provider-config", Files.writeString(directory.resolve("encryption.yml"), ENCRYPTION).toString());
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        cluster.close();
+    }
+
+    @Test
+    void undoesGeneratedAccidentsAndKeepsTheChangesOfAnotherClient() throws Exception {
+        Files.writeString(directory.resolve("app.yml"), APPLICATION);
+        advanceTime();
+        cluster.runShell("for ns in a b c; do kubectl create namespace $ns; kubectl -n $ns apply -f app.yml; done; kubectl create secret generic writer");
+        var original = readApplications();
+        for (int accident = 0; accident < ACCIDENTS; accident++) {
+            var random = new Random(accident);
+            var script = new StringBuilder();
+            int first = random.nextInt(MISTAKES.size());
+            for (int number = 0; number < MISTAKES.size(); number++) {
+                if (number == first || random.nextInt(3) == 0) {
+                    script.append("ns=%c; %s\n".formatted((char) ('a' + random.nextInt(3)), MISTAKES.get(number)));
+                    script.append("kubectl annotate --field-manager writer secret writer write-%d-%d=done\n".formatted(accident, number));
+                }
+            }
+            script.append(accident % 10 == 2 ? "kubectl delete namespace c\n" : "");
+            script.append("kubectl -n a annotate --field-manager writer configmap kept write-%d=done\n".formatted(accident));
+            script.append("kubectl create configmap write-%d\n".formatted(accident));
+            if (accident % 2 == 1) {
+                script.append("etcdctl compact --physical $(kubectl get configmap write-%d -o 'jsonpath={.metadata.resourceVersion}')".formatted(accident));
+            }
+            advanceTime();
+            cluster.runShell(script.toString());
+            var damaged = readApplications();
+            var written = readWrites();
+            assertThat(damaged).as("%s", script).isNotEqualTo(original);
+
+            undoMarkedChange(false);
+            assertThat(readApplications()).as("%s", script).isEqualTo(original);
+            assertThat(readWrites()).as("%s", script).isEqualTo(written);
+            if (accident == 0) {
+                undoMarkedChange(true);
+                assertThat(readApplications()).as("the undone undo of %s", script).isEqualTo(damaged);
+                undoMarkedChange(false);
+                assertThat(readApplications()).isEqualTo(original);
+            }
+        }
+    }
+
+    @Test
+    void reportsFieldThatWasChangedAgainAndRevertsTheOthers() throws Exception {
+        advanceTime();
+        cluster.runShell("""
+                kubectl create deployment conflict --image web:1 --replicas 3
+                kubectl annotate deployment conflict meta.helm.sh/release-name=web
+                """);
+        advanceTime();
+        cluster.runShell("""
+                kubectl scale deployment conflict --replicas 0
+                kubectl set image deployment/conflict web=web:2
+                kubectl set image --field-manager pipeline deployment/conflict web=web:3
+                """);
+        var read = "kubectl get deployment conflict -o 'jsonpath={.spec.replicas} {.spec.template.spec.containers[0].image}'";
+
+        var undo = undoMarkedChange(false);
+        assertThat(undo.row().changes()).map(ObjectChange::describe).containsExactly(
+                "deployments/default/conflict: replicas 3 to 0", "deployments/default/conflict: containers.web.image web:1 to web:2");
+        assertThat(undo.row().describe()).isEqualTo("1 Deployment changed in namespace default, by kubectl");
+        assertThat(undo.plan().warnings()).anyMatch(warning -> warning.startsWith("Helm manages 1"));
+        assertThat(undo.results()).filteredOn(result -> !result.outcome().isSuccess()).singleElement().matches(result -> result.reason().startsWith("conflict: changed again since: spec.template.spec.containers.web.image"));
+        assertThat(cluster.runShell(read)).isEqualTo("3 web:3");
+
+        undo(undo.row(), false, true);
+        assertThat(cluster.runShell(read)).isEqualTo("3 web:1");
+    }
+
+    private record Undo(ChangeGroup row, UndeletePlan plan, List<ObjectResult> results) {}
+
+    /** Does what the first command that {@code history} prints does. */
+    private static Undo undoMarkedChange(boolean deleteCreated) throws Exception {
+        advanceTime();
+        try (var current = SnapshotFile.open(cluster.saveSnapshot())) {
+            var history = new InferredHistory(readLog(), Optional.of(current.read()));
+            var summary = ChangeSummarizer.read(history, "", false, Optional.of(EncryptionConfiguration.parse(ENCRYPTION)), Long.MAX_VALUE, Long.MAX_VALUE);
+            var groups = summary.buildGroups();
+            assertThat(groups).flatMap(ChangeGroup::changes).map(ObjectChange::describe).noneMatch(text -> text.matches(".*(canary|Y2FuYXJ5).*"));
+            return undo(summary.findProbableAccident(groups).orElseThrow(), deleteCreated, false);
+        }
+    }
+
+    private static Undo undo(ChangeGroup row, boolean deleteCreated, boolean overwrite) throws Exception {
+        try (var current = SnapshotFile.open(cluster.saveSnapshot());
+                var client = connect()) {
+            var plan = new UndoPlanner(
+                            new InferredHistory(readLog(), Optional.of(current.read())),
+                            Optional.of(EncryptionConfiguration.parse(ENCRYPTION)),
+                            client,
+                            new UndeleteOptions(false, overwrite, Optional.empty(), false, false, false),
+                            deleteCreated)
+                    .plan(row.first().revision(), row.last().revision(), "");
+            assertThat(plan.unrecoverable()).isEmpty();
+            return new Undo(row, plan, UndeleteExecutor.execute(plan, client, Duration.ZERO, _ -> {}));
+        }
+    }
+
+    private static void advanceTime() throws IOException {
+        time = time.plusSeconds(60);
+        cluster.runShell("""
+                kubectl -n kube-system apply -f - <<END
+                {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "kube-scheduler"}, "spec": {"renewTime": "%s"}}
+                END
+                """.formatted(time.toString().replace("Z", ".000000Z")));
+    }
+
+    /** Reads the applications without the fields that Kubernetes or the other client sets. */
+    private static List<JsonNode> readApplications() throws IOException {
+        var items = JsonMapper.shared().readTree(cluster.runShell("kubectl get configmaps,secrets,services,deployments -A -l app=web -o json")).path("items");
+        for (var item : items) {
+            var metadata = ((ObjectNode) item).without("status").withObjectProperty("metadata");
+            metadata.remove(List.of("uid", "resourceVersion", "generation", "creationTimestamp"));
+            metadata.withObjectProperty("annotations").properties().removeIf(entry -> entry.getKey().matches("write-.*|deployment.kubernetes.io/revision"));
+        }
+        return items.valueStream().toList();
+    }
+
+    private static List<String> readWrites() throws IOException {
+        return Pattern.compile("write-[0-9-]+").matcher(cluster.runShell("kubectl get configmaps,secrets -A -o json")).results().map(MatchResult::group).toList();
+    }
 
     @Test
     void takesEachValueFromNewestSourceAndNamesMissingValues() throws Exception {
-        try (var cluster = new LocalKubernetes(directory)) {
-            cluster.start(
-                    "--encryption-provider-config",
-                    Files.writeString(directory.resolve("encryption.yml"), ENCRYPTION)
-                            .toString());
-            cluster.runShell("""
+cluster.runShell("""
                 kubectl create namespace shop
                 for name in old changed; do kubectl -n shop create configmap $name --from-literal from=backup; done
                 # kubectl does not wait if two objects are missing: see findings/kubectl-wait-for-create.sh.
@@ -72,6 +250,7 @@ class UndeleteFromHistoryTest {
                 """);
             var backup = Files.move(cluster.saveSnapshot(), directory.resolve("backup.db"));
             long purged = readLog().lastIndex();
+ advanceTime();
             cluster.runShell("""
                 if kubectl -n shop create configmap old --from-literal from=refused; then exit 1; fi
                 kubectl -n shop patch configmap changed -p 'data: {from: log}'
@@ -79,35 +258,34 @@ class UndeleteFromHistoryTest {
                 kubectl delete namespace shop
                 kubectl create configmap later
                 """);
-            assertThat(describeOrigins(plan(cluster, purged, List.of())))
+            assertThat(describeOrigins(plan(purged, List.of())))
                     .containsKeys("shop", "old", "changed", "new")
                     .allSatisfy((_, origin) -> assertThat(origin).startsWith("from etcd's history"));
 
             cluster.runShell("etcdctl compact --physical $(kubectl get configmap later -o"
                     + " 'jsonpath={.metadata.resourceVersion}')");
-            var withoutBackup = plan(cluster, purged, List.of());
+            var withoutBackup = plan(purged, List.of());
             assertThat(withoutBackup.unrecoverable()).containsExactly("configmaps/shop/old");
             assertThat(describeOrigins(withoutBackup))
                     .containsOnlyKeys("shop", "changed", "new")
                     .allSatisfy((_, origin) -> assertThat(origin).startsWith("from the write-ahead log"));
 
-            var complete = plan(cluster, purged, List.of(TimestampedSnapshot.of(backup)));
+            var complete = plan(purged, List.of(TimestampedSnapshot.of(backup)));
             assertThat(describeOrigins(complete).get("old")).startsWith("from the backup");
-            try (var client = connect(cluster)) {
+            try (var client = connect()) {
                 assertThat(UndeleteExecutor.execute(complete, client, Duration.ZERO, _ -> {}))
                         .allMatch(result -> result.outcome().isSuccess());
             }
             assertThat(cluster.runShell("kubectl -n shop get configmap/old configmap/changed secret/new -o"
                             + " 'jsonpath={.items[*].data.from}'"))
                     .isEqualTo("backup log " + Base64.getEncoder().encodeToString("log".getBytes(UTF_8)));
-            assertThat(plan(cluster, purged, List.of()).objectsToChange()).isEmpty();
+            assertThat(plan(purged, List.of()).objectsToChange()).isEmpty();
 
             // velero-io/velero#469: the object was created again with other content.
             cluster.runShell("kubectl -n shop patch configmap changed -p 'data: {from: reinstallation}'");
-            assertThat(plan(cluster, purged, List.of()).objectsToChange()).isEmpty();
-            assertThat(describeOrigins(plan(cluster, purged, List.of(), true)).get("changed"))
+            assertThat(plan(purged, List.of()).objectsToChange()).isEmpty();
+            assertThat(describeOrigins(plan(purged, List.of(), true)).get("changed"))
                     .startsWith("from the write-ahead log");
-        }
     }
 
     private static Map<String, String> describeOrigins(UndeletePlan plan) {
@@ -117,13 +295,13 @@ class UndeleteFromHistoryTest {
                         planned -> planned.notes().getFirst()));
     }
 
-    private UndeletePlan plan(LocalKubernetes cluster, long purged, List<TimestampedSnapshot> backups)
+    private UndeletePlan plan(long purged, List<TimestampedSnapshot> backups)
             throws Exception {
-        return plan(cluster, purged, backups, false);
+        return plan(purged, backups, false);
     }
 
     private UndeletePlan plan(
-            LocalKubernetes cluster, long purged, List<TimestampedSnapshot> backups, boolean overwrite)
+            long purged, List<TimestampedSnapshot> backups, boolean overwrite)
             throws Exception {
         var selection = new ObjectSelection(
                 List.of(ObjectPathArgument.parse("namespaces/shop").orElseThrow()),
@@ -132,7 +310,7 @@ class UndeleteFromHistoryTest {
                 List.of(),
                 List.of());
         try (var current = SnapshotFile.open(cluster.saveSnapshot());
-                var client = connect(cluster);
+                var client = connect();
                 var history = new SnapshotHistory(
                         backups,
                         new SnapshotIndexCache(directory.resolve("cache"), AgeDecryptionKeys.NONE),
@@ -148,7 +326,7 @@ class UndeleteFromHistoryTest {
         }
     }
 
-    private static ApiClient connect(LocalKubernetes cluster) throws IOException {
+    private static ApiClient connect() throws IOException {
         return ApiClient.create(
                 new Kubeconfig(Optional.of(cluster.kubeconfig()), Optional.empty(), Map.of(), System.err));
     }
@@ -164,10 +342,10 @@ class UndeleteFromHistoryTest {
         return parseLog(bytes.toByteArray());
     }
 
-    private WriteAheadLog.Span readLog() throws IOException {
+    private static WriteAheadLog.Span readLog() throws IOException {
         try (var source =
                 Files.newInputStream(directory.resolve("default.etcd/member/wal/" + ReplayLogWriter.SEGMENT))) {
-            return parseLog(source.readNBytes(8 << 20));
+            return parseLog(source.readNBytes((8 << 20) + (ACCIDENTS << 18)));
         }
     }
 

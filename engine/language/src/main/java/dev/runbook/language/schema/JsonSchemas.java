@@ -45,6 +45,7 @@ public final class JsonSchemas {
         addStepKeys(definitions.withObject("/block/properties"), RunbookKeywords.BLOCK_KEYS);
         addStepKeys(definitions.withObject("/include/properties"), RunbookKeywords.INCLUDE_KEYS);
         addStepKeys(definitions.withObject("/meta/properties"), RunbookKeywords.META_KEYS);
+        addStepKeys(definitions.withObject("/role/properties"), RunbookKeywords.ROLE_KEYS);
         addStepKeys(definitions.withObject("/block/properties"), List.of("listen"));
         addStepKeys(definitions.withObject("/include/properties"), List.of("listen"));
         addInputTypes(definitions.withObject("/input"));

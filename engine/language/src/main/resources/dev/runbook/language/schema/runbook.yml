@@ -21,9 +21,6 @@ properties:
   inputs_from:
     description: 'Files or shipped runbooks whose inputs this runbook declares too.'
     anyOf: [{type: [string, 'null']}, {type: array, items: {type: string}}]
-  defaults_from:
-    description: 'Files with default variables, such as defaults/main.yml of an Ansible role. The inventory overrides them.'
-    $ref: '#/$defs/names'
   serial: {$ref: '#/$defs/serial'}
   handlers:
     description: 'Steps that run on the hosts on which a step that notifies them has changed something.'
@@ -58,7 +55,10 @@ $defs:
         else:
           if: {required: [meta]}
           then: {$ref: '#/$defs/meta'}
-          else: {$ref: '#/$defs/step'}
+          else:
+            if: {required: [include_role]}
+            then: {$ref: '#/$defs/role'}
+            else: {$ref: '#/$defs/step'}
   names:
     anyOf: [{type: [string, 'null']}, {type: array, items: {type: string}}]
   meta:
@@ -66,6 +66,13 @@ $defs:
     additionalProperties: false
     properties:
       meta: {description: 'Runs the handlers that have been notified so far.', const: flush_handlers}
+  role:
+    type: object
+    additionalProperties: false
+    properties:
+      include_role:
+        description: 'An Ansible role, by name or with the parameters of the Ansible module.'
+        type: [string, object]
   # JsonSchemas adds the keys that blocks and includes have in common with steps.
   block:
     type: object
