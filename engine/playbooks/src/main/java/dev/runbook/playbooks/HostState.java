@@ -30,7 +30,7 @@ final class HostState {
     final Map<String, Object> moduleFacts = new HashMap<>();
 
     /** The conditions under which each handler has been notified. */
-    final Map<Task, List<Condition>> notifications = new IdentityHashMap<>();
+    final IdentityHashMap<Task, List<Condition>> notifications = new IdentityHashMap<>();
 
     /** The conditions under which each role has run in the current play, by its identity. */
     final Map<String, List<Condition>> finishedRoles = new HashMap<>();

@@ -302,9 +302,10 @@ final class TaskScope {
         if (!(condition instanceof Scalar scalar)) {
             throw Refusals.invalid(condition, "a condition must be a string");
         }
-        var value = scalar.isNull()
-                ? Boolean.TRUE
-                : JinjaTemplate.parseCondition(scalar).evaluate(this::lookUp);
+        if (scalar.isNull()) {
+            return true;
+        }
+        var value = JinjaTemplate.parseCondition(scalar).evaluate(this::lookUp);
         if (!(value instanceof Boolean || value instanceof JinjaValue.Deferred)) {
             var problem = ExpressionErrors.createNotBooleanProblem(
                     scalar.position(), "the condition does not evaluate to true or false");

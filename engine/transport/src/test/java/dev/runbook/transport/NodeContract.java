@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -75,7 +74,7 @@ public abstract class NodeContract {
     protected final List<Long> transferredBytes = new CopyOnWriteArrayList<>();
 
     /** An action shares its record with its repetitions and with the result of {@link #compensationFor}. */
-    private final Map<Action, String> records = new IdentityHashMap<>();
+    private final IdentityHashMap<Action, String> records = new IdentityHashMap<>();
 
     private String nameRecord(Action action) {
         records.putIfAbsent(action, "1." + (records.size() + 1));

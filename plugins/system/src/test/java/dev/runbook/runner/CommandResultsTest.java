@@ -158,11 +158,11 @@ class CommandResultsTest extends LocalShellsTestBase {
     void refusesToEvaluateTruncatedOutput() throws Exception {
         var result = apply("""
             steps:
-              - {id: long, hosts: a, command: {argv: [seq, 100000], read_only: true}}
+              - {id: long, hosts: a, command: {argv: [seq, 200000], read_only: true}}
               - {hosts: a, assert: {that: "'error' not in steps.long.stdout"}}
             """);
 
-        assertThat(getFailure(result).summary()).startsWith("the output is longer than 32 KiB");
+        assertThat(getFailure(result).summary()).startsWith("the output is longer than 1024 KiB");
     }
 
     @Test

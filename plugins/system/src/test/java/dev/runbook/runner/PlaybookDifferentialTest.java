@@ -9,15 +9,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares handlers, host facts and the types of values with ansible-core. The property {@code playbooks} sets the number of generated plays. */
+/** Compares playbooks, handlers, host facts and the types of values with ansible-core. The property {@code playbooks} sets the number of generated plays. */
 @Tag("slow")
 class PlaybookDifferentialTest extends LocalShellsTestBase {
     private static final List<String> TOPICS = List.of("h0", "h1", "h2", "h3", "topic", "role");
@@ -159,6 +161,117 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 .hasSize(5)
                 .isEqualTo(runAnsible(
                         "-\n" + ("hosts: a\ngather_facts: false\n" + variables + "tasks:\n" + tasks).indent(2)));
+    }
+
+    /** Both tools run the same playbook, whose conditions read the results of earlier tasks. */
+    @Test
+    void runsTheSameTasksOfGeneratedPlaybooks() throws Exception {
+        var playbook = new StringBuilder();
+        for (int play = 0; play < Integer.getInteger("playbooks", 5); play++) {
+            playbook.append("- hosts: all\n  gather_facts: false\n  handlers:\n")
+                    .append("  - {name: h%d, %s}\n  tasks:\n".formatted(play, appendToLog("handler", 0)));
+            for (int task = 0; task < 8; task++) {
+                var keys = new ArrayList<>(List.of(appendToLog(play + "." + task, random.nextInt(3))));
+                keys.add("register: r" + task);
+                keys.add(pick(
+                        "ignore_errors: yes",
+                        "failed_when: false",
+                        "failed_when: r" + task + ".rc > 2",
+                        "ignore_errors: yes, failed_when: r" + task + ".rc == 0"));
+                keys.add(pick(
+                        "name: plain",
+                        "changed_when: r" + task + ".rc == 1",
+                        "changed_when: \"'a' in r" + task + ".stdout\""));
+                keys.add(pick("tags: quiet", "tags: quiet", "notify: h" + play));
+                if (task > 0 && random.nextInt(4) > 0) {
+                    keys.add("when: \""
+                            + pick(
+                                            "@ is changed",
+                                            "@ is failed",
+                                            "@ is not skipped",
+                                            "@.rc | default(0) != 1",
+                                            "'b' in @.stdout | default('')",
+                                            "@ is succeeded and inventory_hostname == 'a'")
+                                    .replace("@", "r" + random.nextInt(task))
+                            + "\"");
+                }
+                playbook.append("  - {" + String.join(", ", keys) + "}\n");
+            }
+        }
+
+        assertSameLogs(playbook.toString());
+    }
+
+    /** Defines each variable in a random selection of places, and logs which definition each role and the play see. */
+    @Test
+    void givesVariablesTheSamePrecedence() throws Exception {
+        var names = IntStream.range(0, 60).mapToObj(number -> "v" + number).toList();
+        UnaryOperator<String> define = place -> names.stream()
+                .filter(_ -> random.nextInt(6) == 0)
+                .map(name -> name + ": " + place)
+                .collect(Collectors.joining(", ", "{", "}"));
+        var log = appendToLog(
+                names.stream()
+                        .map(name -> name + "={{ " + name + " | default(0) }}")
+                        .collect(Collectors.joining(" ")),
+                0);
+        var files = new LinkedHashMap<String, String>();
+        for (var file : List.of("group_vars/all.yml", "host_vars/a.yml", "file.yml", "included.yml")) {
+            files.put(file, define.apply(file));
+        }
+        for (var role : List.of("first", "second", "dependency", "included")) {
+            files.put("roles/" + role + "/defaults/main.yml", define.apply(role + "-default"));
+            files.put("roles/" + role + "/vars/main.yml", define.apply(role + "-var"));
+            files.put("roles/" + role + "/tasks/main.yml", "- {" + log + "}");
+        }
+        files.put("roles/second/meta/main.yml", "dependencies: [dependency]");
+        for (var file : files.entrySet()) {
+            Files.createDirectories(directory.resolve(file.getKey()).getParent());
+            Files.writeString(directory.resolve(file.getKey()), file.getValue());
+        }
+
+        assertSameLogs(Pattern.compile("@(\\w+)")
+                .matcher("""
+                - hosts: all
+                  gather_facts: false
+                  vars: @play
+                  vars_files: [file.yml]
+                  pre_tasks: [{LOG}]
+                  roles: [first, {role: second, vars: @call}]
+                  tasks:
+                    - {block: [{LOG, vars: @task}], vars: @block}
+                    - {include_role: {name: included}, vars: @include}
+                    - include_vars: included.yml
+                    - {LOG, vars: @task}
+                    - set_fact: @fact
+                    - {include_role: {name: included}, vars: @include}
+                    - {LOG}
+                """)
+                .replaceAll(place -> define.apply(place.group(1)))
+                .replace("LOG", log));
+    }
+
+    private void assertSameLogs(String playbook) throws Exception {
+        runAnsible(playbook);
+        for (var host : List.of("a", "b")) {
+            Files.move(directory.resolve(host + ".log"), directory.resolve(host + ".expected"));
+        }
+        assertThat(apply(playbook).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        for (var host : List.of("a", "b")) {
+            assertThat(directory.resolve(host + ".log"))
+                    .as("%s", playbook)
+                    .hasSameTextualContentAs(directory.resolve(host + ".expected"));
+        }
+    }
+
+    /** Returns a task that also prints the host's name. {@code raw} saves Ansible the start of Python. */
+    private String appendToLog(String text, int status) {
+        return "raw: 'echo %s >>%s/{{ inventory_hostname }}.log; echo {{ inventory_hostname }}; exit %d'"
+                .formatted(text, directory, status);
+    }
+
+    private String pick(String... choices) {
+        return choices[random.nextInt(choices.length)];
     }
 
     /** Handlers notify later handlers, or the first handler, which notifies none. */

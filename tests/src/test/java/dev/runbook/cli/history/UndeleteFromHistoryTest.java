@@ -71,7 +71,7 @@ class UndeleteFromHistoryTest {
 
     private static final String APPLICATION = """
             ---
-            {apiVersion: v1, kind: ConfigMap, metadata: {name: kept, labels: {app: web}}, data: {applied: '1', patched: '1'}}
+            {apiVersion: v1, kind: ConfigMap, metadata: {name: kept, labels: {app: web}}, data: {applied: '1'}}
             ---
             {apiVersion: v1, kind: ConfigMap, metadata: {name: pruned, labels: {app: web}}, data: {key: value}}
             ---
@@ -94,7 +94,7 @@ class UndeleteFromHistoryTest {
             "kubectl -n $ns scale deployment web --replicas 0",
             "kubectl -n $ns patch secret web -p '{\"data\": null}'",
             "kubectl -n $ns set image deployment/web web=web:2",
-            "kubectl -n $ns patch configmap kept -p 'data: {patched: mistake, added: mistake}'",
+            "kubectl -n $ns patch configmap kept -p 'data: {added: mistake}'; kubectl -n $ns patch configmap pruned -p 'data: {key: mistake}'",
             "kubectl -n $ns set env deployment/web A-",
             "kubectl label services -A -l app=web mistake=true",
             "head -n 2 app.yml | sed s/applied:../'&2'/ | kubectl -n $ns apply -f - --prune -l app=web --prune-allowlist core/v1/ConfigMap",
@@ -111,7 +111,11 @@ class UndeleteFromHistoryTest {
     static void startCluster() throws IOException {
         cluster = new LocalKubernetes(directory);
         // Without the Lease of the API server, only the tests advance the time in the log.
-        cluster.start("--feature-gates=APIServerIdentity=false", "--encryption-provider-config", Files.writeString(directory.resolve("encryption.yml"), ENCRYPTION).toString());
+        cluster.start(
+                "--feature-gates=APIServerIdentity=false",
+                "--encryption-provider-config",
+                Files.writeString(directory.resolve("encryption.yml"), ENCRYPTION)
+                        .toString());
     }
 
     @AfterAll
@@ -123,7 +127,8 @@ class UndeleteFromHistoryTest {
     void undoesGeneratedAccidentsAndKeepsTheChangesOfAnotherClient() throws Exception {
         Files.writeString(directory.resolve("app.yml"), APPLICATION);
         advanceTime();
-        cluster.runShell("for ns in a b c; do kubectl create namespace $ns; kubectl -n $ns apply -f app.yml; done; kubectl create secret generic writer");
+        cluster.runShell(
+                "for ns in a b c; do kubectl create namespace $ns; kubectl -n $ns apply -f app.yml; done; kubectl create secret generic writer");
         var original = readApplications();
         for (int accident = 0; accident < ACCIDENTS; accident++) {
             var random = new Random(accident);
@@ -132,14 +137,18 @@ class UndeleteFromHistoryTest {
             for (int number = 0; number < MISTAKES.size(); number++) {
                 if (number == first || random.nextInt(3) == 0) {
                     script.append("ns=%c; %s\n".formatted((char) ('a' + random.nextInt(3)), MISTAKES.get(number)));
-                    script.append("kubectl annotate --field-manager writer secret writer write-%d-%d=done\n".formatted(accident, number));
+                    script.append("kubectl annotate --field-manager writer secret writer write-%d-%d=done\n"
+                            .formatted(accident, number));
                 }
             }
             script.append(accident % 10 == 2 ? "kubectl delete namespace c\n" : "");
-            script.append("kubectl -n a annotate --field-manager writer configmap kept write-%d=done\n".formatted(accident));
+            script.append(
+                    "kubectl -n a annotate --field-manager writer configmap kept write-%d=done\n".formatted(accident));
             script.append("kubectl create configmap write-%d\n".formatted(accident));
             if (accident % 2 == 1) {
-                script.append("etcdctl compact --physical $(kubectl get configmap write-%d -o 'jsonpath={.metadata.resourceVersion}')".formatted(accident));
+                script.append(
+                        "etcdctl compact --physical $(kubectl get configmap write-%d -o 'jsonpath={.metadata.resourceVersion}')"
+                                .formatted(accident));
             }
             advanceTime();
             cluster.runShell(script.toString());
@@ -152,7 +161,9 @@ class UndeleteFromHistoryTest {
             assertThat(readWrites()).as("%s", script).isEqualTo(written);
             if (accident == 0) {
                 undoMarkedChange(true);
-                assertThat(readApplications()).as("the undone undo of %s", script).isEqualTo(damaged);
+                assertThat(readApplications())
+                        .as("the undone undo of %s", script)
+                        .isEqualTo(damaged);
                 undoMarkedChange(false);
                 assertThat(readApplications()).isEqualTo(original);
             }
@@ -172,35 +183,62 @@ class UndeleteFromHistoryTest {
                 kubectl set image deployment/conflict web=web:2
                 kubectl set image --field-manager pipeline deployment/conflict web=web:3
                 """);
-        var read = "kubectl get deployment conflict -o 'jsonpath={.spec.replicas} {.spec.template.spec.containers[0].image}'";
+        var read =
+                "kubectl get deployment conflict -o 'jsonpath={.spec.replicas} {.spec.template.spec.containers[0].image}'";
 
         var undo = undoMarkedChange(false);
-        assertThat(undo.row().changes()).map(ObjectChange::describe).containsExactly(
-                "deployments/default/conflict: replicas 3 to 0", "deployments/default/conflict: containers.web.image web:1 to web:2");
-        assertThat(undo.row().describe()).isEqualTo("1 Deployment changed in namespace default, by kubectl");
+        assertThat(undo.changes())
+                .containsExactly(
+                        "deployments/default/conflict: replicas 3 to 0",
+                        "deployments/default/conflict: containers.web.image web:1 to web:2");
+        assertThat(undo.title()).isEqualTo("1 Deployment changed in namespace default, by kubectl");
         assertThat(undo.plan().warnings()).anyMatch(warning -> warning.startsWith("Helm manages 1"));
-        assertThat(undo.results()).filteredOn(result -> !result.outcome().isSuccess()).singleElement().matches(result -> result.reason().startsWith("conflict: changed again since: spec.template.spec.containers.web.image"));
+        assertThat(undo.results())
+                .filteredOn(result -> !result.outcome().isSuccess())
+                .singleElement()
+                .matches(result -> result.reason()
+                        .startsWith("conflict: changed again since: spec.template.spec.containers.web.image"));
         assertThat(cluster.runShell(read)).isEqualTo("3 web:3");
 
         undo(undo.row(), false, true);
         assertThat(cluster.runShell(read)).isEqualTo("3 web:1");
     }
 
-    private record Undo(ChangeGroup row, UndeletePlan plan, List<ObjectResult> results) {}
+    /** A row refers to the mapped snapshot, so its texts are taken while that is open. */
+    private record Undo(
+            ChangeGroup row, String title, List<String> changes, UndeletePlan plan, List<ObjectResult> results) {}
 
     /** Does what the first command that {@code history} prints does. */
     private static Undo undoMarkedChange(boolean deleteCreated) throws Exception {
         advanceTime();
         try (var current = SnapshotFile.open(cluster.saveSnapshot())) {
             var history = new InferredHistory(readLog(), Optional.of(current.read()));
-            var summary = ChangeSummarizer.read(history, "", false, Optional.of(EncryptionConfiguration.parse(ENCRYPTION)), Long.MAX_VALUE, Long.MAX_VALUE);
+            var summary = ChangeSummarizer.read(
+                    history,
+                    "",
+                    false,
+                    Optional.of(EncryptionConfiguration.parse(ENCRYPTION)),
+                    Long.MAX_VALUE,
+                    Long.MAX_VALUE);
             var groups = summary.buildGroups();
-            assertThat(groups).flatMap(ChangeGroup::changes).map(ObjectChange::describe).noneMatch(text -> text.matches(".*(canary|Y2FuYXJ5).*"));
-            return undo(summary.findProbableAccident(groups).orElseThrow(), deleteCreated, false);
+            assertThat(groups)
+                    .flatMap(ChangeGroup::changes)
+                    .map(ObjectChange::describe)
+                    .noneMatch(text -> text.matches(".*(canary|Y2FuYXJ5).*"));
+            var row = summary.findProbableAccident(groups).orElseThrow();
+            var undone = undo(row, deleteCreated, false);
+            return new Undo(
+                    row,
+                    row.describe(),
+                    row.changes().stream().map(ObjectChange::describe).toList(),
+                    undone.plan(),
+                    undone.results());
         }
     }
 
-    private static Undo undo(ChangeGroup row, boolean deleteCreated, boolean overwrite) throws Exception {
+    private record Undone(UndeletePlan plan, List<ObjectResult> results) {}
+
+    private static Undone undo(ChangeGroup row, boolean deleteCreated, boolean overwrite) throws Exception {
         try (var current = SnapshotFile.open(cluster.saveSnapshot());
                 var client = connect()) {
             var plan = new UndoPlanner(
@@ -211,7 +249,7 @@ class UndeleteFromHistoryTest {
                             deleteCreated)
                     .plan(row.first().revision(), row.last().revision(), "");
             assertThat(plan.unrecoverable()).isEmpty();
-            return new Undo(row, plan, UndeleteExecutor.execute(plan, client, Duration.ZERO, _ -> {}));
+            return new Undone(plan, UndeleteExecutor.execute(plan, client, Duration.ZERO, _ -> {}));
         }
     }
 
@@ -226,66 +264,74 @@ class UndeleteFromHistoryTest {
 
     /** Reads the applications without the fields that Kubernetes or the other client sets. */
     private static List<JsonNode> readApplications() throws IOException {
-        var items = JsonMapper.shared().readTree(cluster.runShell("kubectl get configmaps,secrets,services,deployments -A -l app=web -o json")).path("items");
+        var items = JsonMapper.shared()
+                .readTree(cluster.runShell("kubectl get configmaps,secrets,services,deployments -A -l app=web -o json"))
+                .path("items");
         for (var item : items) {
             var metadata = ((ObjectNode) item).without("status").withObjectProperty("metadata");
             metadata.remove(List.of("uid", "resourceVersion", "generation", "creationTimestamp"));
-            metadata.withObjectProperty("annotations").properties().removeIf(entry -> entry.getKey().matches("write-.*|deployment.kubernetes.io/revision"));
+            metadata.withObjectProperty("annotations")
+                    .properties()
+                    .removeIf(entry -> entry.getKey().matches("write-.*|deployment.kubernetes.io/revision"));
         }
         return items.valueStream().toList();
     }
 
     private static List<String> readWrites() throws IOException {
-        return Pattern.compile("write-[0-9-]+").matcher(cluster.runShell("kubectl get configmaps,secrets -A -o json")).results().map(MatchResult::group).toList();
+        return Pattern.compile("write-[0-9-]+")
+                .matcher(cluster.runShell("kubectl get configmaps,secrets -A -o json"))
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 
     @Test
     void takesEachValueFromNewestSourceAndNamesMissingValues() throws Exception {
-cluster.runShell("""
+        cluster.runShell("""
                 kubectl create namespace shop
                 for name in old changed; do kubectl -n shop create configmap $name --from-literal from=backup; done
                 # kubectl does not wait if two objects are missing: see findings/kubectl-wait-for-create.sh.
                 kubectl -n shop wait --for create serviceaccount/default --timeout 3m
                 kubectl -n shop wait --for create configmap/kube-root-ca.crt --timeout 3m
                 """);
-            var backup = Files.move(cluster.saveSnapshot(), directory.resolve("backup.db"));
-            long purged = readLog().lastIndex();
- advanceTime();
-            cluster.runShell("""
+        var backup = Files.move(cluster.saveSnapshot(), directory.resolve("backup.db"));
+        long purged = readLog().lastIndex();
+        advanceTime();
+        cluster.runShell("""
                 if kubectl -n shop create configmap old --from-literal from=refused; then exit 1; fi
                 kubectl -n shop patch configmap changed -p 'data: {from: log}'
                 kubectl -n shop create secret generic new --from-literal from=log
                 kubectl delete namespace shop
                 kubectl create configmap later
                 """);
-            assertThat(describeOrigins(plan(purged, List.of())))
-                    .containsKeys("shop", "old", "changed", "new")
-                    .allSatisfy((_, origin) -> assertThat(origin).startsWith("from etcd's history"));
+        assertThat(describeOrigins(plan(purged, List.of())))
+                .containsKeys("shop", "old", "changed", "new")
+                .allSatisfy((_, origin) -> assertThat(origin).startsWith("from etcd's history"));
 
-            cluster.runShell("etcdctl compact --physical $(kubectl get configmap later -o"
-                    + " 'jsonpath={.metadata.resourceVersion}')");
-            var withoutBackup = plan(purged, List.of());
-            assertThat(withoutBackup.unrecoverable()).containsExactly("configmaps/shop/old");
-            assertThat(describeOrigins(withoutBackup))
-                    .containsOnlyKeys("shop", "changed", "new")
-                    .allSatisfy((_, origin) -> assertThat(origin).startsWith("from the write-ahead log"));
+        cluster.runShell("etcdctl compact --physical $(kubectl get configmap later -o"
+                + " 'jsonpath={.metadata.resourceVersion}')");
+        var withoutBackup = plan(purged, List.of());
+        assertThat(withoutBackup.unrecoverable()).containsExactly("configmaps/shop/old");
+        assertThat(describeOrigins(withoutBackup))
+                .containsOnlyKeys("shop", "changed", "new")
+                .allSatisfy((_, origin) -> assertThat(origin).startsWith("from the write-ahead log"));
 
-            var complete = plan(purged, List.of(TimestampedSnapshot.of(backup)));
-            assertThat(describeOrigins(complete).get("old")).startsWith("from the backup");
-            try (var client = connect()) {
-                assertThat(UndeleteExecutor.execute(complete, client, Duration.ZERO, _ -> {}))
-                        .allMatch(result -> result.outcome().isSuccess());
-            }
-            assertThat(cluster.runShell("kubectl -n shop get configmap/old configmap/changed secret/new -o"
-                            + " 'jsonpath={.items[*].data.from}'"))
-                    .isEqualTo("backup log " + Base64.getEncoder().encodeToString("log".getBytes(UTF_8)));
-            assertThat(plan(purged, List.of()).objectsToChange()).isEmpty();
+        var complete = plan(purged, List.of(TimestampedSnapshot.of(backup)));
+        assertThat(describeOrigins(complete).get("old")).startsWith("from the backup");
+        try (var client = connect()) {
+            assertThat(UndeleteExecutor.execute(complete, client, Duration.ZERO, _ -> {}))
+                    .allMatch(result -> result.outcome().isSuccess());
+        }
+        assertThat(cluster.runShell("kubectl -n shop get configmap/old configmap/changed secret/new -o"
+                        + " 'jsonpath={.items[*].data.from}'"))
+                .isEqualTo("backup log " + Base64.getEncoder().encodeToString("log".getBytes(UTF_8)));
+        assertThat(plan(purged, List.of()).objectsToChange()).isEmpty();
 
-            // velero-io/velero#469: the object was created again with other content.
-            cluster.runShell("kubectl -n shop patch configmap changed -p 'data: {from: reinstallation}'");
-            assertThat(plan(purged, List.of()).objectsToChange()).isEmpty();
-            assertThat(describeOrigins(plan(purged, List.of(), true)).get("changed"))
-                    .startsWith("from the write-ahead log");
+        // velero-io/velero#469: the object was created again with other content.
+        cluster.runShell("kubectl -n shop patch configmap changed -p 'data: {from: reinstallation}'");
+        assertThat(plan(purged, List.of()).objectsToChange()).isEmpty();
+        assertThat(describeOrigins(plan(purged, List.of(), true)).get("changed"))
+                .startsWith("from the write-ahead log");
     }
 
     private static Map<String, String> describeOrigins(UndeletePlan plan) {
@@ -295,14 +341,11 @@ cluster.runShell("""
                         planned -> planned.notes().getFirst()));
     }
 
-    private UndeletePlan plan(long purged, List<TimestampedSnapshot> backups)
-            throws Exception {
+    private UndeletePlan plan(long purged, List<TimestampedSnapshot> backups) throws Exception {
         return plan(purged, backups, false);
     }
 
-    private UndeletePlan plan(
-            long purged, List<TimestampedSnapshot> backups, boolean overwrite)
-            throws Exception {
+    private UndeletePlan plan(long purged, List<TimestampedSnapshot> backups, boolean overwrite) throws Exception {
         var selection = new ObjectSelection(
                 List.of(ObjectPathArgument.parse("namespaces/shop").orElseThrow()),
                 Optional.empty(),

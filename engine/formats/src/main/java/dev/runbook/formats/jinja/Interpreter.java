@@ -319,8 +319,10 @@ final class Interpreter {
         for (var link : comparison.rest()) {
             var right = evaluate(link.getValue(), frame);
             var holds = Operators.applyComparison(link.getKey().text(), left, right);
-            if (comparison.rest().size() == 1 || !isTrue(holds)) {
-                return comparison.rest().size() == 1 ? holds : Boolean.FALSE;
+            if (comparison.rest().size() == 1) {
+                return holds;
+            } else if (!isTrue(holds)) {
+                return false;
             }
             left = right;
         }

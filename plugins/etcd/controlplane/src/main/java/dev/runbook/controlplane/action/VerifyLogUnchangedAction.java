@@ -33,6 +33,4 @@ public record VerifyLogUnchangedAction(String directory, String segment, long te
     public boolean changesHostState() {
         return false;
     }
-
-
 }

@@ -1,6 +1,5 @@
 package dev.runbook.etcd.history;
 
-import dev.runbook.etcd.history.ObjectChange.Type;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -37,7 +36,7 @@ public final class ChangeGroup {
         changes.add(next);
         latestByKey.put(next.change().key(), next);
         client = client.isEmpty() ? next.client() : client;
-        anchor = next.type() == Type.CREATED && !next.manager().isEmpty() ? anchor : next;
+        anchor = next.type() == ObjectChange.Type.CREATED && !next.manager().isEmpty() ? anchor : next;
         last = next.change();
     }
 
@@ -55,7 +54,9 @@ public final class ChangeGroup {
      * a client that creates objects all the time would join unrelated events.
      */
     LoggedChange findStartOfPause(ObjectChange next) {
-        return next.type() == Type.CREATED && anchor.type() == Type.CREATED ? last : anchor.change();
+        return next.type() == ObjectChange.Type.CREATED && anchor.type() == ObjectChange.Type.CREATED
+                ? last
+                : anchor.change();
     }
 
     /** Returns whether one client may have made this group's changes and the next change. */
@@ -79,10 +80,10 @@ public final class ChangeGroup {
     /** Returns whether the next change replaces a result of this group, so that a user may want the state between them. */
     boolean isSupersededBy(ObjectChange next) {
         var object = next.change().object();
-        if (next.type() == Type.DELETED
+        if (next.type() == ObjectChange.Type.DELETED
                 && object.canContainObjects()
                 && changes.stream()
-                        .filter(each -> each.type() == Type.CREATED)
+                        .filter(each -> each.type() == ObjectChange.Type.CREATED)
                         .map(each -> each.change().object())
                         .anyMatch(created ->
                                 object.equals(created.toNamespaceKey()) || object.equals(created.toDefinitionKey()))) {
@@ -113,17 +114,17 @@ public final class ChangeGroup {
         return Collections.unmodifiableList(consequences);
     }
 
-    public boolean has(Type type) {
+    public boolean has(ObjectChange.Type type) {
         return changes.stream().anyMatch(change -> change.type() == type);
     }
 
     public boolean onlyCreates() {
-        return !has(Type.DELETED) && !has(Type.CHANGED);
+        return !has(ObjectChange.Type.DELETED) && !has(ObjectChange.Type.CHANGED);
     }
 
     /** Returns whether the group deleted objects, or may be the work of a person rather than of a controller. */
     boolean isSuspect() {
-        return client.isEmpty() || GENERAL_CLIENTS.contains(client) || has(Type.DELETED);
+        return client.isEmpty() || GENERAL_CLIENTS.contains(client) || has(ObjectChange.Type.DELETED);
     }
 
     /** Returns whether the group consists of the writes that one client keeps making to one object. */
@@ -164,12 +165,12 @@ public final class ChangeGroup {
         if (repetitive) {
             return object + " changed " + changes.size() + " times";
         }
-        if (changes.size() == 1 && head.type() == Type.DELETED && object.canContainObjects()) {
+        if (changes.size() == 1 && head.type() == ObjectChange.Type.DELETED && object.canContainObjects()) {
             return (object.isDefinition() ? "CustomResourceDefinition " : "namespace ") + object.name() + " deleted"
                     + (consequences.isEmpty() ? "" : ": " + formatCount(consequences.size(), "object"));
         }
         if (changes.size() > 1 && object.resource().isEmpty()) {
-            boolean onlyDeletes = !has(Type.CHANGED) && !has(Type.CREATED);
+            boolean onlyDeletes = !has(ObjectChange.Type.CHANGED) && !has(ObjectChange.Type.CREATED);
             return object + " and " + formatCount(changes.size() - 1, "other key")
                     + (onlyDeletes ? " deleted" : " changed");
         }
@@ -179,7 +180,7 @@ public final class ChangeGroup {
 
     private String countObjects() {
         var parts = new ArrayList<String>();
-        for (var type : Type.values()) {
+        for (var type : ObjectChange.Type.values()) {
             var kinds = latestByKey.values().stream()
                     .filter(each -> each.type() == type)
                     .sorted(Comparator.comparingLong(each -> each.change().revision()))

@@ -3,7 +3,6 @@ package dev.runbook.etcd.history;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.encryption.EncryptionConfiguration;
-import dev.runbook.etcd.history.ObjectChange.Type;
 import dev.runbook.etcd.objects.ObjectPathArgument;
 import dev.runbook.etcd.objects.RegistryKey;
 import java.lang.foreign.MemorySegment;
@@ -174,7 +173,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
                 if (change.kind() == LoggedChange.Kind.DELETION) {
                     Optional.ofNullable(containers.remove(object)).ifPresent(group -> group.extendTo(change));
                 }
-            } else if (next.type() == Type.DELETED && (cause != null || !isHidden(next, state))) {
+            } else if (next.type() == ObjectChange.Type.DELETED && (cause != null || !isHidden(next, state))) {
                 var group = cause == null ? addToGroup(groups, next) : cause;
                 if (cause != null) {
                     cause.addConsequence(next);
@@ -230,13 +229,13 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
         if (detail != Detail.OVERVIEW || next.client().equals("kubectl")) {
             return false;
         }
-        if (next.type() == Type.DELETED) {
+        if (next.type() == ObjectChange.Type.DELETED) {
             return state.controlled()
                     && !DATA_RESOURCES.contains(next.change().object().resource());
         }
         // The default ServiceAccount has no fields, and therefore no field manager.
-        boolean isDefaultObject =
-                next.type() == Type.CREATED && next.change().keyAsText().matches(".*/serviceaccounts/[^/]+/default");
+        boolean isDefaultObject = next.type() == ObjectChange.Type.CREATED
+                && next.change().keyAsText().matches(".*/serviceaccounts/[^/]+/default");
         boolean hasOnlySystemManagers = next.manager().isEmpty()
                 && !state.managers().isEmpty()
                 && SYSTEM_MANAGERS.containsAll(state.managers());

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -22,6 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record ObjectChange(LoggedChange change, Type type, String manager, Optional<List<String>> fields) {
     private static final int DESCRIBED_FIELDS = 3;
+    private static final Pattern ITEM_NAME = Pattern.compile("k:.*\"name\":\"([^\"]+)\".*");
 
     public enum Type {
         /** The object was removed, or its deletion began. */
@@ -46,45 +48,42 @@ public record ObjectChange(LoggedChange change, Type type, String manager, Optio
         var before = change.previousValue().flatMap(ObjectChange::decode);
         var after = decode(change.value());
         var fields = before.flatMap(old -> after.map(next -> FieldChanges.find(old, next)));
-        // A client that only removes fields leaves no trace in managedFields.
-        boolean onlyRemoves = fields.filter(
-                        all -> all.stream().allMatch(field -> field.after().isMissingNode()))
-                .isPresent();
+        var paths = fields.map(all -> all.stream().map(FieldChanges.Field::path).toList());
         return new ObjectChange(
                 change,
                 Type.CHANGED,
-                after.filter(_ -> !onlyRemoves)
-                        .map(next -> findManager(before, next))
-                        .orElse(""),
-                fields.map(all -> all.stream().map(FieldChanges.Field::path).toList()));
+                after.map(next -> findManager(next, paths)).orElse(""),
+                paths);
     }
 
-    /** Chooses the entry of managedFields that the write added or renewed. Times have a resolution of one second. */
-    private static String findManager(Optional<ObjectNode> before, ObjectNode after) {
-        var old = before.stream()
-                .flatMap(object -> object.at("/metadata/managedFields").valueStream())
-                .toList();
-        var known = old.stream().map(ObjectChange::identifyEntry).toList();
-        return after.at("/metadata/managedFields")
+    /**
+     * Chooses the newest entry of managedFields that owns a changed field, because a write takes over the fields that it
+     * changes. A client that only removes fields leaves no such entry, and neither does a scale to zero.
+     */
+    private static String findManager(ObjectNode object, Optional<List<String>> changed) {
+        return object.at("/metadata/managedFields")
                 .valueStream()
-                .max(Comparator.comparing((JsonNode entry) -> !known.contains(identifyEntry(entry)))
-                        .thenComparing(entry -> before.isEmpty()
-                                || !entry.path("subresource").asString("").equals("status"))
-                        // The entries of the scale subresource have no time.
-                        .thenComparing(entry -> entry.path("time")
-                                .asString(
-                                        before.filter(object -> !object.at("/spec/replicas")
-                                                                .equals(after.at("/spec/replicas")))
-                                                        .isPresent()
-                                                ? "9"
-                                                : ""))
-                        .thenComparing(entry -> !old.contains(entry)))
+                .filter(entry -> changed.isEmpty()
+                        || changed.get().stream().anyMatch(path -> owns(entry.path("fieldsV1"), path)))
+                .max(Comparator.comparing(entry -> entry.path("time").asString("")))
                 .map(entry -> entry.path("manager").asString(""))
                 .orElse("");
     }
 
-    private static List<JsonNode> identifyEntry(JsonNode entry) {
-        return List.of(entry.path("manager"), entry.path("subresource"), entry.path("time"));
+    /** Returns whether a set in the FieldsV1 format includes the field, a part of it, or an atomic value around it. */
+    private static boolean owns(JsonNode set, String path) {
+        for (var member : set.properties()) {
+            var key = member.getKey();
+            var item = ITEM_NAME.matcher(key);
+            var name = key.startsWith("f:") ? key.substring(2) : item.matches() ? item.group(1) : "";
+            if (path.equals(name)
+                    || (path.startsWith(name + ".")
+                            && (member.getValue().isEmpty()
+                                    || owns(member.getValue(), path.substring(name.length() + 1))))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Decodes a decrypted value. Returns empty if the value is not a readable object. */

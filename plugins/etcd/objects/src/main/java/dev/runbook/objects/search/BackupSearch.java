@@ -93,7 +93,10 @@ public record BackupSearch(SnapshotHistory history, String object, boolean all) 
                                         StoredObject.of(value),
                                         value,
                                         ObjectYamlRenderer.SecretVisibility.HIDDEN));
-            } else if (matches && (all || !(key.equals("compact_rev_key") || (key.startsWith("/registry/") && LoggedChange.isRoutineObject(key))))) {
+            } else if (matches
+                    && (all
+                            || !(key.equals("compact_rev_key")
+                                    || (key.startsWith("/registry/") && LoggedChange.isRoutineObject(key))))) {
                 contents.entries().put(key, entry);
             }
         }

@@ -9,7 +9,6 @@ import dev.runbook.etcd.history.ChangeHistory;
 import dev.runbook.etcd.history.ChangeSummarizer;
 import dev.runbook.etcd.history.LoggedChange;
 import dev.runbook.etcd.history.ObjectChange;
-import dev.runbook.etcd.history.ObjectChange.Type;
 import dev.runbook.etcd.objects.FieldChanges;
 import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.etcd.objects.RestoreStage;
@@ -85,8 +84,8 @@ public final class UndoPlanner {
         for (var changes : byKey.values()) {
             var newest = changes.getLast();
             var key = newest.change().keyAsText();
-            boolean isNew = changes.getFirst().type() == Type.CREATED;
-            if (newest.type() != Type.DELETED) {
+            boolean isNew = changes.getFirst().type() == ObjectChange.Type.CREATED;
+            if (newest.type() != ObjectChange.Type.DELETED) {
                 ObjectChange.decode(newest.lastValue())
                         .filter(fields ->
                                 new UnstructuredObject(fields, List.of()).matchesRegistryKey(RegistryKey.of(key)))
@@ -225,10 +224,10 @@ public final class UndoPlanner {
         var after = Optional.<ObjectNode>empty();
         for (var each : changes.reversed()) {
             // A deletion and the creation that follows it count as one update.
-            after = each.type() == Type.DELETED
+            after = each.type() == ObjectChange.Type.DELETED
                     ? after
                     : ObjectChange.decode(each.change().value());
-            if (each.type() != Type.CREATED) {
+            if (each.type() != ObjectChange.Type.CREATED) {
                 var before = each.change().previousValue().flatMap(ObjectChange::decode);
                 if (before.isEmpty() || after.isEmpty()) {
                     return Optional.empty();
@@ -250,7 +249,7 @@ public final class UndoPlanner {
                     Action.BLOCKED,
                     "cannot read the object: " + failure.get().describe()));
         }
-        if (changes.getFirst().type() == Type.CREATED) {
+        if (changes.getFirst().type() == ObjectChange.Type.CREATED) {
             return List.of(planCreatedObject(object, current));
         }
         if (current.isEmpty() || !current.get().apiVersion().equals(object.apiVersion())) {

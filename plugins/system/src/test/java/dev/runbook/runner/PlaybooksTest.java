@@ -1,0 +1,122 @@
+package dev.runbook.runner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.runtime.execute.RunOutcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks what a playbook gains over Ansible, and what is refused. {@link PlaybookDifferentialTest} compares the rest. */
+class PlaybooksTest extends LocalShellsTestBase {
+    private static final String PLAY = "- hosts: a\n  gather_facts: false\n  tasks:\n";
+
+    @Test
+    void planChangesNothingAndFailureRestoresTheFilesOfAllHosts() throws Exception {
+        write("a", "old\n");
+        write("b", "old\n");
+        var playbook = """
+                - hosts: all
+                  gather_facts: false
+                  tasks:
+                    - lineinfile: path=DIR/{{ inventory_hostname }} line=new
+                    - shell: grep -q new DIR/{{ inventory_hostname }} && test {{ inventory_hostname }} = a
+                      changed_when: false
+                """;
+        prepare(playbook).close();
+        assertThat(directory.resolve("a")).hasContent("old");
+
+        getFailure(apply(playbook));
+        assertThat(directory.resolve("a")).hasContent("old");
+        assertThat(directory.resolve("b")).hasContent("old");
+    }
+
+    @Test
+    void createsSeesFileThatAnEarlierCommandWrote() throws Exception {
+        succeed(PLAY + """
+                    - shell: echo data >DIR/data
+                    - shell: echo empty >DIR/data
+                      args: {creates: DIR/data}
+                    - shell: echo ran >DIR/other
+                      args: {removes: DIR/data}
+                """);
+
+        assertThat(directory.resolve("data")).hasContent("data");
+        assertThat(directory.resolve("other")).hasContent("ran");
+    }
+
+    @Test
+    void readsRegisteredOutputOf40Kilobytes() throws Exception {
+        succeed(PLAY + """
+                    - shell: head -c 40000 /dev/zero | tr '\\0' x; echo end
+                      register: result
+                    - copy: {content: whole, dest: DIR/whole}
+                      when: result.stdout | length == 40003 and result.stdout.endswith('end')
+                    - copy: {content: cut, dest: DIR/cut}
+                      when: result.stdout | length != 40003
+                """);
+
+        assertThat(directory.resolve("whole")).exists();
+        assertThat(directory.resolve("cut")).doesNotExist();
+    }
+
+    @Test
+    void rollsBackIfValueThatThePlanUsedChangesBeforeItsTask() throws Exception {
+        write("version", "1");
+        try (var plan = prepare(PLAY + """
+                    - copy: {content: first, dest: DIR/first}
+                    - slurp: {src: DIR/version}
+                      register: version
+                    - copy: {content: '{{ version.content | b64decode }}', dest: DIR/copy}
+                """)) {
+            write("version", "2");
+            getFailure(engine.apply(plan, listener));
+        }
+
+        assertThat(directory.resolve("first")).doesNotExist();
+        assertThat(directory.resolve("copy")).doesNotExist();
+    }
+
+    @Test
+    void runbookIncludesRoleWhoseDefaultsTheInventoryOverrides() throws Exception {
+        write("roles/app/defaults/main.yml", "{expected: default, port: 80}");
+        write("roles/app/templates/app.j2", "{{ expected }} {{ port }}\n");
+        write("roles/app/tasks/main.yml", "- template: src=app.j2 dest=" + directory + "/{{ inventory_hostname }}");
+
+        succeed("steps: [include_role: {name: app}]");
+
+        assertThat(directory.resolve("b")).hasContent("ready 80");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {mount: {path: /mnt, state: mounted}}                    | mount
+            {command: 'true', async: 5}                              | async
+            {copy: {content: x, dest: DIR/x, colour: red}}           | colour
+            {debug: {msg: '{{ lookup(''pipe'', ''true'') }}'}}       | pipe
+            {copy: {content: '{{ nobody_sets_this }}', dest: DIR/x}} | nobody_sets_this
+            """)
+    void refusesTaskWithItsLineBeforeAnyChange(String task, String cause) throws Exception {
+        assertThat(plan(PLAY + "    - copy: {content: x, dest: DIR/first}\n    - " + task))
+                .isNotInstanceOf(PlanResult.PreparedPlan.class);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains(cause, "runbook.yml:5:");
+        assertThat(directory.resolve("first")).doesNotExist();
+    }
+
+    private void succeed(String text) throws Exception {
+        assertThat(apply(text).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    private void write(String name, String text) throws IOException {
+        Files.createDirectories(directory.resolve(name).getParent());
+        Files.writeString(directory.resolve(name), text);
+    }
+}
