@@ -11,6 +11,7 @@ import dev.runbook.runtime.journal.RunEvent;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -76,7 +77,8 @@ public record FailedLogReplay(List<String> survivors, List<String> advice) {
                     && ended.result().findFailure().isPresent()) {
                 failures.put(ended.host(), ended);
             } else if (event instanceof RunEvent.RollbackBegan(var _, RunEvent.StopCause.ActionFailed cause)
-                    && steps.get(cause.step()) instanceof RunEvent.StepIntended step) {
+                    && steps.containsKey(cause.step())) {
+                var step = Objects.requireNonNull(steps.get(cause.step()));
                 var actions = step.actions().getOrDefault(cause.host(), List.of());
                 return Optional.ofNullable(failures.get(cause.host()))
                         .filter(ended -> ended.step() == cause.step() && runsMember(actions.get(ended.index())))

@@ -58,7 +58,7 @@ class PkiRoundTripTest {
     private static final NodeLockRequest CLAIM =
             new NodeLockRequest(SamplePlans.RUN.id(), 1, "me@here", SampleFacts.NOW);
 
-    private final Map<Action, String> records = new IdentityHashMap<>();
+    private final IdentityHashMap<Action, String> records = new IdentityHashMap<>();
 
     @TempDir
     private Path temporary;

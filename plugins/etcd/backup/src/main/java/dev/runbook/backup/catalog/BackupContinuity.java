@@ -73,7 +73,7 @@ public record BackupContinuity(List<Backup> backups) {
                 .filter(backup -> {
                     var earlier = toFingerprint(backup);
                     return tracked.contains(backup.name())
-                            ? member.apply(earlier).mayLackWritesOf(earlier)
+                            ? !member.apply(earlier).hasLastWriteOf(earlier)
                             : backup.equals(backups.getFirst()) && hasLost(member.apply(earlier), earlier);
                 })
                 .map(backup -> backup.name().baseName())

@@ -64,8 +64,8 @@ class BackupContinuityTest {
     }
 
     private static void put(LocalEtcd member, String keys, String value) throws Exception {
-        for (char key : keys.toCharArray()) {
-            member.etcdctl("put", "/" + key, value);
+        for (int index = 0; index < keys.length(); index++) {
+            member.etcdctl("put", "/" + keys.charAt(index), value);
         }
     }
 
@@ -124,6 +124,21 @@ class BackupContinuityTest {
                 .singleElement()
                 .asString()
                 .contains(good);
+    }
+
+    @Test
+    void keepsLostBackupAfterCompactionHasErasedTheEvidence() throws Exception {
+        var first = startEmpty();
+        put(first, "abc", "old");
+        var good = backUp(first).backup();
+        var rolledBack = startEmpty();
+        put(rolledBack, "a", "old");
+        backUp(rolledBack);
+
+        put(rolledBack, "zzzzz", "new");
+        rolledBack.etcdctl("compact", "7");
+
+        assertThat(List.of(backUp(rolledBack).backup(), good)).isEqualTo(prune());
     }
 
     @Test

@@ -32,6 +32,9 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
     /** Stands for the compaction revision in a hash of the current keys, which no compaction affects. */
     private static final long CURRENT_KEYS = -2;
 
+    /** The number of revisions by which the statuses of equal members may differ, because they are read one at a time. */
+    private static final long STATUS_SKEW = 100;
+
     /** Opens a client for a member. */
     @FunctionalInterface
     public interface Opener {
@@ -53,7 +56,12 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
             boolean isComparable = hashes.stream().allMatch(hash -> hash.isComparableWith(hashes.getFirst()))
                     && result.failures.stream().noneMatch(reason -> reason.contains("compacted"));
             // A difference must persist, because the leader can apply an entry later than a follower does.
-            if (attempt == ATTEMPTS || (isComparable && (attempt > 1 || !result.hasDiverged()))) {
+            boolean isSplit = result.members.values().stream()
+                            .map(member -> member.hash().map(KvHash::revision))
+                            .distinct()
+                            .count()
+                    > 1;
+            if (attempt == ATTEMPTS || ((isComparable || isSplit) && (attempt > 1 || !result.hasDiverged()))) {
                 return result;
             }
             LockSupport.parkNanos(RETRY_DELAY.toNanos());
@@ -81,6 +89,7 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
                 .max()
                 .orElse(Long.MAX_VALUE);
         var members = new LinkedHashMap<String, DataFingerprint>();
+        var beyond = new ArrayList<String>();
         statuses.forEach((name, before) -> {
             try (var member = opener.open(name)) {
                 var hash = statuses.size() == 1
@@ -96,10 +105,27 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
                         new DataFingerprint(
                                 after.clusterId(), after.revision(), after.revision(), log, hash, Optional.empty()));
             } catch (NodeUnreachableException | MemberUnreachableException e) {
-                failures.add(name + ": " + e.getMessage());
+                if (String.valueOf(e.getMessage()).contains("compacted")
+                        && statuses.values().stream()
+                                .anyMatch(low -> lacksRevisions(low, before.revision(), leaderIndex))) {
+                    beyond.add(name);
+                } else {
+                    failures.add(name + ": " + e.getMessage());
+                }
             }
         });
+        // These members have no revision in common with the others, so they can agree only with each other.
+        if (!beyond.isEmpty() && beyond.size() < names.size()) {
+            var rest = compare(beyond, opener);
+            members.putAll(rest.members);
+            failures.addAll(rest.failures);
+        }
         return new MemberComparison(members, failures);
+    }
+
+    /** Each revision takes a log entry, so a member that only lags is at least as far behind in the log as in revisions. */
+    private static boolean lacksRevisions(EtcdMemberClient.MemberStatusReport member, long revision, long leaderIndex) {
+        return revision - member.revision() - STATUS_SKEW > Math.max(0, leaderIndex - member.raftAppliedIndex());
     }
 
     private static KvHash hashAt(EtcdMemberClient member, long revision) throws MemberUnreachableException {
@@ -155,15 +181,15 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
                 .orElse(List.of());
     }
 
-    /** Returns whether a member has a higher revision than another member although neither was applying writes. */
+    /** Returns whether a member has a higher revision than another member, by more than ongoing writes are likely to explain. */
     public boolean isAhead(String name, String otherName) {
         var own = members.get(name);
         var other = members.get(otherName);
         return own != null
                 && other != null
-                && own.log().isPresent()
-                && other.log().isPresent()
-                && own.revision() > other.revision();
+                && own.revision()
+                        > other.revision()
+                                + (own.log().isPresent() && other.log().isPresent() ? 0 : 10 * STATUS_SKEW);
     }
 
     private List<String> listAgreeingWith(String name) {

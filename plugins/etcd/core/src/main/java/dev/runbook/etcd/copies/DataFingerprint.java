@@ -75,6 +75,13 @@ public record DataFingerprint(
         };
     }
 
+    /** Returns whether this copy is shown to have the last write of the other copy. An earlier write survives a rollback too. */
+    public boolean hasLastWriteOf(DataFingerprint other) {
+        return !mayLackWritesOf(other)
+                && (compareHashes(other).orElse(false)
+                        || other.findLastWrite().map(listWrites()::contains).orElse(true));
+    }
+
     /** Returns whether this copy has come further than the other copy. That does not show a common history. */
     public boolean isAheadOf(DataFingerprint other) {
         return revision > other.highestRevision
@@ -102,15 +109,16 @@ public record DataFingerprint(
         return writes.orElse(List.of());
     }
 
+    private Optional<SampledWrite> findLastWrite() {
+        return listWrites().stream().max(Comparator.comparingLong(SampledWrite::revision));
+    }
+
     private boolean covers(DataFingerprint other) {
         boolean reaches = revision >= other.highestRevision || (highestRevision >= other.revision && hasLogOf(other));
         // A restore keeps the early writes and may drop the later ones, so after a restore only the last write counts.
         boolean agrees = clusterId.equals(other.clusterId)
                 ? sharesWriteWith(other)
-                : other.listWrites().stream()
-                        .max(Comparator.comparingLong(SampledWrite::revision))
-                        .filter(listWrites()::contains)
-                        .isPresent();
+                : other.findLastWrite().filter(listWrites()::contains).isPresent();
         return reaches && (agrees || compareHashes(other).orElse(false) || other.hasNeverStoredKey());
     }
 

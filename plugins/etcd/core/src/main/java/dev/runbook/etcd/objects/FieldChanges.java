@@ -92,16 +92,17 @@ public final class FieldChanges {
         var old = toChildren(before);
         var next = toChildren(after);
         var live = toChildren(current);
-        // Part of a structure that was removed later must not come back.
+        // Part of a structure that was removed later must not come back, and an added item must not lose its name.
         if (old.isEmpty()
                 || next.isEmpty()
                 || live.isEmpty()
                 || current.isMissingNode()
+                || (before.isMissingNode() && after.has("name"))
                 || isSame(old.get(), next.get())) {
             return onConflict.test(path) ? before : current;
         }
         var merged = JsonNodeFactory.instance.objectNode();
-        for (var name : listNames(live.get(), old.get())) {
+        for (var name : mergeNames(live.get(), old.get())) {
             var value = revert(
                     join(path, name),
                     old.get().path(name),
@@ -129,6 +130,19 @@ public final class FieldChanges {
                 .forEach(item -> items.set(item.path("name").asString(), item));
         return Optional.of(items)
                 .filter(_ -> value.isMissingNode() || (value.isArray() && items.size() == value.size()));
+    }
+
+    /** Inserts each former name after its former predecessor, because the order of init containers and routes matters. */
+    private static List<String> mergeNames(ObjectNode live, ObjectNode former) {
+        var names = new ArrayList<>(live.propertyNames());
+        int position = 0;
+        for (var name : former.propertyNames()) {
+            if (!live.has(name)) {
+                names.add(position, name);
+            }
+            position = names.indexOf(name) + 1;
+        }
+        return names;
     }
 
     private static Set<String> listNames(ObjectNode first, ObjectNode second) {

@@ -266,7 +266,8 @@ class ConfigurationChecksTest {
     void repairsOnlyDifferenceIfThatIsSafe(@Nullable String own, @Nullable String theirs, boolean expected)
             throws IOException, InterruptedException {
         for (int number = 1; number <= 3; number++) {
-            var flag = Stream.ofNullable(number == 2 ? own : theirs).toList();
+            var given = number == 2 ? own : theirs;
+            var flag = given == null ? List.<String>of() : List.of(given);
             var digit = Integer.toString(number);
             configure(
                     number,

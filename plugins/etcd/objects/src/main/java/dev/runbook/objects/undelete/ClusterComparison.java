@@ -181,7 +181,7 @@ final class ClusterComparison {
     }
 
     private RestoreDecision chooseActionForMissingObject(BackupObject backup, ApiObject object) throws ApiException {
-        if (object.isType(ApiObject.VOLUME) && backup.origin() == SelectionReason.DEPENDENCY) {
+        if (object.isType(ApiObject.VOLUME) && backup.origin() != SelectionReason.TARGET) {
             if (!hasRetainReclaimPolicy(object)) {
                 return new RestoreDecision(
                         Action.SKIP,
@@ -385,7 +385,7 @@ final class ClusterComparison {
         var volume = live.find(inBackup.object()).orElse(null);
         if (volume == null) {
             boolean isRestored = inBackup.origin() != SelectionReason.EXCLUDED
-                    && (inBackup.origin() != SelectionReason.DEPENDENCY || hasRetainReclaimPolicy(inBackup.object()));
+                    && (inBackup.origin() == SelectionReason.TARGET || hasRetainReclaimPolicy(inBackup.object()));
             return isRestored
                     ? "volume " + name + " is restored too, and refers to the same disk as before"
                     : "volume " + name

@@ -78,6 +78,7 @@ public final class UndeleteExecutor {
         if (started.size() < writers.size()) {
             skipWebhooksWithUnreadyBackend(awaitReady(List.copyOf(started), deadline));
             restoreObjectsInStage(RestoreStage.WEBHOOKS);
+            skipDeletionsAfterFailure();
             restoreObjectsInStage(RestoreStage.GUARDED);
         }
         retryPendingObjectsUntil(Collections.max(List.of(deadline, Instant.now().plus(MIN_RETRY_TIME))));
@@ -86,6 +87,15 @@ public final class UndeleteExecutor {
         }
         awaitReady(writers, deadline);
         return collectResults(readWrittenObjects(writers));
+    }
+
+    /** An object that was not reverted may still use a created object, or may be inside a created namespace. */
+    private void skipDeletionsAfterFailure() {
+        if (plan.hasBlockedObjects() || started.stream().anyMatch(writer -> writer.hasFailed() || writer.isPending())) {
+            writers.stream()
+                    .filter(writer -> writer.planned().action() == Action.DELETE)
+                    .forEach(writer -> writer.fail("not deleted, because other changes were not undone"));
+        }
     }
 
     private void restoreObjectsInStage(RestoreStage stage) throws InterruptedException {

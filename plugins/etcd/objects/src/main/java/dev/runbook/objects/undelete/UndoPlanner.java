@@ -209,6 +209,11 @@ public final class UndoPlanner {
                         .filter(fields ->
                                 new UnstructuredObject(fields, List.of()).matchesRegistryKey(deletion.object()))
                         .isPresent());
+        if (changes.size() > 1
+                && !options.dropUnknownFields()
+                && changes.stream().anyMatch(UndoPlanner::hasUnknownFields)) {
+            return Optional.empty();
+        }
         // An unchanged value keeps its encoding, so that the fields which cannot be decoded are reported.
         return changes.size() == 1
                 ? value
