@@ -38,10 +38,7 @@ class ArchitectureTest {
             "api",
             "formats",
             "inventory",
-            "language",
-            "transport",
-            "runtime",
-            "simulator",
+            "language", "playbooks", "transport", "runtime", "simulator",
             "reports",
             "runner",
             "testkit");
@@ -104,8 +101,7 @@ class ArchitectureTest {
                 .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""));
         assertThat(names)
                 .containsOnly(
-                        "CommandOutputRegistrar",
-                        "PlanFormatter",
+                        "CommandOutputRegistrar", "GuardPlanner", "PlanFormatter",
                         "RevertCheck",
                         "RevertPathAction",
                         "RevertPlanBuilder",

@@ -47,7 +47,7 @@ class HintsTest {
 
     /** The options of other tools, such as etcd, Kubernetes, kubectl, k3s, crictl, sops and shell commands. */
     private static final Set<String> THIRD_PARTY_OPTIONS = Set.of(
-            "--strip",
+            "--print-architecture", "--strip",
             "--strip-components",
             "--no-same-owner",
             "--no-same-permissions",
@@ -193,7 +193,8 @@ class HintsTest {
                     command.getSubcommands().get(words[index].split("\\|", -1)[0]));
             index++;
         }
-        var options = OPTION.matcher(String.join(" ", List.of(words).subList(index, words.length)));
+        // A quoted value can contain the options of another program.
+var options = OPTION.matcher(String.join(" ", List.of(words).subList(index, words.length)).replaceAll("='[^']*'", ""));
         while (options.find()) {
             if (command.getCommandSpec().findOption(options.group(1)) == null) {
                 errors.add(command.getCommandSpec().qualifiedName() + " has no option " + options.group(1));
@@ -257,12 +258,14 @@ class HintsTest {
                 "vip_interface",
                 // Not a runbook variable: kms_key is a query parameter in S3 store URLs.
                 "kms_key",
-                // A user's variable in an example.
+                // Keywords of Ansible tasks.
+ "changed_when", "signed_by",
+ // A user's variable in an example.
                 "db_password");
         var errors = new ArrayList<String>();
         for (var text : allTexts()) {
-            if (text.file().contains("/jinja/")) {
-                // These messages name the filters of Jinja and the methods of Python.
+            if (text.file().matches(".*/(jinja|playbooks)/.*")) {
+ // These messages name the filters of Jinja, the methods of Python and the keywords of Ansible.
                 continue;
             }
             // Skip names that start with rb_, because they belong to the shell scripts that run on hosts.
@@ -308,7 +311,7 @@ class HintsTest {
      */
     private static final Set<String> FALSE_POSITIVES = Set.of("""
         action-failed aria-hidden aria-label aria-labelledby control-plane cri-dockerd data-name
-        docker-compose dumb-init kube-master lxc-execute lxc-start missing no-store raw-protobuf same-origin systemd-nspawn
+        docker-compose dumb-init kube-apiserver kube-controller-manager kube-master kube-scheduler lxc-execute lxc-start missing no-store raw-protobuf same-origin systemd-nspawn
         replace-member restore-lost-quorum temporary-cluster
         """.split("\\s"));
 

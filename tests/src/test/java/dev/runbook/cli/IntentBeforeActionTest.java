@@ -62,7 +62,7 @@ class IntentBeforeActionTest {
             assertSynced(beforeChange, "/journal", "started " + step * 1000 + " ");
             if (step < FILE_STEPS) {
                 assertSynced(beforeChange, "/journal.jsonl", "first\\W+0\\W+last\\W+5");
-                assertSynced(beforeChange, "/path-" + (step + 1), "target-" + step);
+                assertSynced(beforeChange, "/path-" + (step + 1) + "\\.1", "target-" + step);
             } else {
                 assertSynced(beforeChange, "/journal.jsonl", "step\\W+" + step);
             }

@@ -58,8 +58,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                                 "read the status of " + path,
                                 Map.of("stat", JSON),
                                 Map.of(),
-                                "stat",
-                                path,
+                                "stat", requireExpanded(path),
                                 arguments.takeFlag("follow", false) ? "-L" : "",
                                 arguments.takeFlag("get_checksum", true) ? algorithm : "");
                     }
@@ -72,7 +71,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                                 "'base64'",
                                 "source",
                                 DeferredValues.format(path));
-                        yield createRead("read " + path, fields, Map.of(), "slurp", path);
+                        yield createRead("read " + path, fields, Map.of(), "slurp", requireExpanded(path));
                     }
                     case "find" -> createSearch();
                     case "package_facts" -> {
@@ -115,7 +114,8 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 arguments.takeFlag("hidden", false)
                         ? List.of("(", "-false")
                         : List.of("!", "-name", ".*", "(", "-false"));
-        patterns.forEach(pattern -> words.addAll(List.of("-o", "-name", pattern)));
+        // In Python's patterns, a backslash and a caret after a bracket are ordinary characters.
+ patterns.forEach(pattern -> words.addAll(List.of("-o", "-name", pattern.replace("\\", "\\\\").replace("[^", "[\\^"))));
         words.add(")");
         return createRead(
                 "list the files in " + String.join(", ", paths),
@@ -139,13 +139,12 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         return new Outcome.Command(action, Outcome.Preview.ALWAYS, false, all, facts, Optional.empty());
     }
 
-    private static RunCommandAction createReadAction(
+    private RunCommandAction createReadAction(
             String description, Optional<String> directory, String script, String... words) {
         var text =
                 ShellScript.of(CommandModules.class, script + ".sh").readText().replaceAll("(?m)^#.*\n", "");
         return new RunCommandAction(
-                Stream.concat(Stream.of("sh", "-c", text, script), Stream.of(words))
-                        .toList(),
+                switchUser(prepend(List.of("sh", "-c", text, script), List.of(words))),
                 directory,
                 Duration.ofMinutes(10),
                 new CommandSideEffect.NoSideEffect(),
@@ -167,7 +166,9 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 ? List.of(shell, "-c", line)
                 : words.orElseGet(() -> ShellArgumentSplitter.splitCommandLine(line));
         boolean declaresNoChange = TaskEvaluator.isLiterallyFalse(scope.task.find("changed_when"));
-        var preview = classify(usesShell ? line : String.join(" ", argv), usesShell, declaresNoChange);
+        // The line says nothing about what another interpreter does.
+ boolean isShellLine = usesShell && shell.matches("(/usr)?/bin/(ba|da)?sh");
+ var preview = classify(isShellLine ? line : usesShell ? "" : String.join(" ", argv), isShellLine, declaresNoChange);
         if (!usesShell && arguments.takeFlag("expand_argument_vars", true)) {
             argv = expandVariables(argv);
         }
@@ -175,15 +176,12 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             var input = arguments.takeText("stdin") + (arguments.takeFlag("stdin_add_newline", true) ? "\n" : "");
             argv = prepend(List.of("sh", "-c", "printf %s \"$0\" | \"$@\"", input), argv);
         }
-        var user = new TaskUser(scope).findOtherUser();
-        if (user.isPresent()) {
-            argv = prepend(List.of("/sbin/runuser", "-u", user.get(), "--"), argv);
-        }
+        argv = switchUser(argv);
         var directory = Optional.of(arguments.takeText("chdir", ""))
                 .filter(text -> !text.isEmpty())
                 .or(() -> Optional.of(scope.play.directory.toString()).filter(_ -> new TaskUser(scope).isLocal()));
-        var creates = arguments.takeText("creates", "");
-        var removes = arguments.takeText("removes", "");
+        var creates = requireExpanded(arguments.takeText("creates", ""));
+        var removes = requireExpanded(arguments.takeText("removes", ""));
         var action = new RunCommandAction(
                 argv,
                 directory,
@@ -263,7 +261,19 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         return List.of("sh", "-c", words.collect(Collectors.joining(" ", "exec ", "")));
     }
 
-    private static List<String> prepend(List<String> wrapper, List<String> argv) {
+    private List<String> switchUser(List<String> argv) {
+ return new TaskUser(scope).findOtherUser().map(user -> prepend(List.of("/sbin/runuser", "-u", user, "--"), argv)).orElse(argv);
+ }
+
+ /** Ansible expands these forms. Taken literally, they would hide a file, and a guarded command would overwrite it. */
+ private static String requireExpanded(String path) {
+ if (path.matches("(?s)~[^/].*|.*\\$[{\\w].*")) {
+ throw Refusals.unsupported("$NAME or ~USER in a path", "write out the path");
+ }
+ return path;
+ }
+
+ private static List<String> prepend(List<String> wrapper, List<String> argv) {
         return Stream.concat(wrapper.stream(), argv.stream()).toList();
     }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,6 +42,7 @@ record PlayReader(Expansion expansion, Play play) {
 
     private PlayNode readTask(Task task) {
         if (task.own().keys().contains("block")) {
+ rejectKeys(task, "a block", key -> !key.matches("block|rescue|always") && (!Task.KEYWORDS.contains(key) || key.matches("loop|register|until")));
             return new PlayNode.Block(
                     readTasks(task.find("block"), task),
                     readTasks(task.find("rescue"), task),
@@ -50,7 +52,10 @@ record PlayReader(Expansion expansion, Play play) {
         if (module.equals("action") || module.equals("local_action")) {
             return readTask(rewriteAction(task));
         }
-        if (!module.equals("import_tasks") && !module.equals("import_role")) {
+        if (module.equals("include_tasks") || module.equals("include_role")) {
+ rejectKeys(task, module, key -> key.matches("become.*|delegate_to|environment"));
+ }
+ if (!module.equals("import_tasks") && !module.equals("import_role")) {
             return new PlayNode.Single(task);
         }
         if (task.own().keys().stream().anyMatch(key -> key.equals("loop") || key.startsWith("with_"))) {
@@ -63,7 +68,16 @@ record PlayReader(Expansion expansion, Play play) {
                 : readIncludedRole(arguments, task, true);
     }
 
-    /** Turns {@code action: MODULE ARGUMENTS} into the usual form. */
+    /** Ansible rejects these keys too. If they were ignored, the tasks could run as another user or on another host. */
+ private static void rejectKeys(Task task, String owner, Predicate<String> isInvalid) {
+ for (var entry : task.own().entries()) {
+ if (isInvalid.test(entry.name())) {
+ throw Refusals.create("wrong-value", owner + " cannot have the key " + entry.name(), "correct the key, or move it to the tasks").at(entry.key().position());
+ }
+ }
+ }
+
+ /** Turns {@code action: MODULE ARGUMENTS} into the usual form. */
     private static Task rewriteAction(Task task) {
         var call = task.getCall();
         var entries = new ArrayList<>(Task.without(task.own(), call.name()).entries());

@@ -3,6 +3,7 @@ package dev.runbook.playbooks;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.RunTimeText;
@@ -302,8 +303,7 @@ final class TaskRun {
                 condition,
                 hasUntil && toleratesFailure,
                 isEager && command.preview() != Outcome.Preview.IF_NEEDED ? tryGet(sample) : Optional.empty());
-        var text = DeferredValues.format("the task has failed with status ") + " ~ " + id + ".code ~ ': ' ~ " + id
-                + ".stderr";
+        var text = DeferredValues.format("the task has failed with status ") + " ~ " + id + ".code" + (action.streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::hidesOutput) ? "" : " ~ ': ' ~ " + id + ".stderr");
         finish(result, evaluation, condition, branches.toMessage(branches.defer(text)));
         results.put(condition, result);
         return branches.combine(results);

@@ -1,5 +1,6 @@
 package dev.runbook.runner;
 
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.inventory.HostListParser;
 import dev.runbook.inventory.Inventory;
@@ -10,15 +11,18 @@ import dev.runbook.inventory.pattern.HostPatternParser;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoader;
 import dev.runbook.runtime.execute.RevertPlanBuilder;
+import dev.runbook.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.runtime.facts.FactCollector;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.plan.Planner;
 import dev.runbook.transport.LocalFileReader;
 import dev.runbook.transport.NodeSet;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Prepares the run that takes back a finished run from the records on its hosts. Changes nothing. */
 record RevertRunPreparer(Engine engine, PreviousRun earlier, RunbookLoadRequest request, PlanListener listener) {
@@ -56,13 +60,28 @@ record RevertRunPreparer(Engine engine, PreviousRun earlier, RunbookLoadRequest 
                 .toList();
     }
 
-    private PlanResult plan(NodeSet fleet, Inventory inventory, SecretResolver resolver) throws UsageException {
+    /** A plan that was read from one host must not decide what runs on a host that stores another plan. */
+ private void requireOwnPlans(NodeSet fleet) throws UsageException {
+ try {
+ var digest = engine.store().findUntrustedPlanDigest(earlier.runId());
+ for (var host : digest.isEmpty() ? Set.<String>of() : fleet.nodes().keySet()) {
+ if (!fleet.node(host).hasPersistentLockAndJournal() || !digest.equals(RunOwnershipTransfer.readStoredPlanDigest(fleet, host, earlier.runId()))) {
+ throw new UsageException(host + " does not store the plan of run " + earlier.runId() + " that was read from another host; leave out " + host + " with --limit");
+ }
+ }
+ } catch (NodeUnreachableException | IOException e) {
+ throw new UsageException("cannot compare the plans that the hosts store: " + e.getMessage());
+ }
+ }
+
+ private PlanResult plan(NodeSet fleet, Inventory inventory, SecretResolver resolver) throws UsageException {
         var gathered =
                 FactCollector.collectFacts(fleet, inventory.listHostsByGroup(), engine.clock(), List.of(), _ -> {});
         if (!gathered.unreachable().isEmpty()) {
             return new PlanResult.PreflightFailure(gathered.unreachable());
         }
-        var identity = RunIdentityGenerator.createRunIdentity(engine.store(), engine.clock());
+        requireOwnPlans(fleet);
+ var identity = RunIdentityGenerator.createRunIdentity(engine.store(), engine.clock());
         return switch (new RevertPlanBuilder(fleet, earlier.runId(), earlier.state())
                 .build(identity, gathered.facts())) {
             case Planner.PlanningResult.RejectedPlan(var problems) -> new PlanResult.PreflightFailure(problems);
@@ -72,9 +91,7 @@ record RevertRunPreparer(Engine engine, PreviousRun earlier, RunbookLoadRequest 
                         .toList();
                 var call = new RunEvent.RunInvocation(
                         earlier.startEvent().call().runbookFile(),
-                        inventories,
-                        Map.of(),
-                        identity.artifacts().toString());
+                        inventories, earlier.startEvent().call().inputs().containsKey("ansible_become") ? Map.of("ansible_become", "true") : Map.of(), identity.artifacts().toString());
                 var needed = RunSecrets.of(plan, call);
                 // The check that follows reports the missing secrets.
                 var secrets = resolver.resolve(needed.listSecretNames(), _ -> {});

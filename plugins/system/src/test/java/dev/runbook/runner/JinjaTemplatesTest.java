@@ -120,7 +120,7 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
         {{ ip.getClass() }}                    ; unknown-variable  ; t.j2:2:7
         {{ ip | to_json(unknown=1) }}          ; jinja-unsupported ; t.j2:2:9
         {{ ansible_mounts | d([]) }}           ; jinja-unsupported ; t.j2:2:4
-        {{ ansible_facts.mounts is defined }}  ; jinja-unsupported ; t.j2:2:18
+        {{ ansible_facts.devices is defined }} ; jinja-unsupported ; t.j2:2:18
         {{ hostvars.b }}                       ; jinja-unsupported ; t.j2:2:
         {{ day }}                              ; jinja-unsupported ; inventory.yml:7:10
         {{ sealed | list }}                    ; secret-use        ; t.j2:2:13

@@ -98,6 +98,11 @@ class PlaybooksTest extends LocalShellsTestBase {
             {copy: {content: x, dest: DIR/x, colour: red}}           | colour
             {debug: {msg: '{{ lookup(''pipe'', ''true'') }}'}}       | pipe
             {copy: {content: '{{ nobody_sets_this }}', dest: DIR/x}} | nobody_sets_this
+            {block: [ping: {}], become_usr: daemon}                  | become_usr
+            {include_tasks: other.yml, become_user: daemon}          | become_user
+            {shell: 'true', args: {creates: $DATA/x}}                | $NAME
+            {debug: {var: '{{ item }}'}, loop: [1 + 1]}              | computed
+            {copy: {content: x, dest: DIR/x}, no_log: true}          | no_log
             """)
     void refusesTaskWithItsLineBeforeAnyChange(String task, String cause) throws Exception {
         assertThat(plan(PLAY + "    - copy: {content: x, dest: DIR/first}\n    - " + task))

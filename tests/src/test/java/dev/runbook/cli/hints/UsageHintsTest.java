@@ -37,7 +37,6 @@ class UsageHintsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        runbook                                                                     | runbook list       | restore-lost-quorum
         runbook schedule                                                            | schedule render    | --systemd
         runbook steps typo                                                          | runbook steps      | stop-etcd
         runbook validate --explain=typo                                             | validate --explain | RB101

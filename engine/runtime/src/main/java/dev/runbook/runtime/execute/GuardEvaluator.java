@@ -11,7 +11,7 @@ import dev.runbook.language.StepWhenCondition.TaskCondition.HostTask;
 import dev.runbook.runtime.journal.RunEvent.StopCause;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
-import dev.runbook.runtime.journal.StepGuard;
+import dev.runbook.runtime.plan.StepGuard;
 import dev.runbook.transport.NodeSet;
 import dev.runbook.transport.shell.result.CommandResultParser;
 import java.time.Duration;

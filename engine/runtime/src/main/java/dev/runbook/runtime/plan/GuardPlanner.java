@@ -10,7 +10,6 @@ import dev.runbook.language.Step;
 import dev.runbook.language.StepWhenCondition;
 import dev.runbook.language.StepWhenCondition.TaskCondition.HostTask;
 import dev.runbook.language.expression.ExpressionScope;
-import dev.runbook.runtime.journal.StepGuard;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -5,7 +5,6 @@ import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.step.StepPlan.FileDiff;
-import dev.runbook.runtime.journal.StepGuard;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,1 +1,1 @@
-- hosts: etcd
+- preflight:

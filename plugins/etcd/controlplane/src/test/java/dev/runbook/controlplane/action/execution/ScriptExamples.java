@@ -226,7 +226,8 @@ final class ScriptExamples {
                         "/var/lib/etcd", PathAttributes.PRIVATE_DIRECTORY, Optional.of("/var/lib/etcd.old")),
                 PathAction.write("/etc/key", TOKEN).withAttributes(PRIVATE),
                 new ControllerEvaluatedAction.PrintMessage(RunTimeText.of("done")),
-                new ControllerEvaluatedAction.AssertCondition(
+                new ControllerEvaluatedAction.Fail("the task succeeded", RunTimeText.of("failed")),
+ new ControllerEvaluatedAction.AssertCondition(
                         new RunTimeExpression("true", "{}", Map.of(), Optional.of(true)), Optional.empty()),
                 new RunCommandAction(
                                 List.of("env"),

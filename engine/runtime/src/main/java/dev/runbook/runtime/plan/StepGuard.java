@@ -1,4 +1,4 @@
-package dev.runbook.runtime.journal;
+package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.CommandResult;
