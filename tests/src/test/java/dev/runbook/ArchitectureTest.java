@@ -38,7 +38,11 @@ class ArchitectureTest {
             "api",
             "formats",
             "inventory",
-            "language", "playbooks", "transport", "runtime", "simulator",
+            "language",
+            "playbooks",
+            "transport",
+            "runtime",
+            "simulator",
             "reports",
             "runner",
             "testkit");
@@ -101,7 +105,9 @@ class ArchitectureTest {
                 .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""));
         assertThat(names)
                 .containsOnly(
-                        "CommandOutputRegistrar", "GuardPlanner", "PlanFormatter",
+                        "CommandOutputRegistrar",
+                        "GuardPlanner",
+                        "PlanFormatter",
                         "RevertCheck",
                         "RevertPathAction",
                         "RevertPlanBuilder",

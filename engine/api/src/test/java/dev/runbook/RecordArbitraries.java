@@ -1,6 +1,8 @@
 package dev.runbook;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.DeferredRestartAction;
+import dev.runbook.api.action.RevertAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.SensitiveString;
@@ -98,7 +100,10 @@ public final class RecordArbitraries {
         List<Arbitrary<Object>> values = new ArrayList<>();
         var types = new ArrayList<Class<?>>();
         for (var component : type.getRecordComponents()) {
-            values.add(arbitraryForType(component.getGenericType()).map(Object.class::cast));
+            // A revert can contain another action, so the recursion has to end here.
+            boolean isNested = component.getType() == Action.class && RevertAction.class.isAssignableFrom(type);
+            values.add(arbitraryForType(isNested ? SystemdUnitAction.class : component.getGenericType())
+                    .map(Object.class::cast));
             types.add(component.getType());
         }
         return Combinators.combine(values)

@@ -47,7 +47,8 @@ class HintsTest {
 
     /** The options of other tools, such as etcd, Kubernetes, kubectl, k3s, crictl, sops and shell commands. */
     private static final Set<String> THIRD_PARTY_OPTIONS = Set.of(
-            "--print-architecture", "--strip",
+            "--print-architecture",
+            "--strip",
             "--strip-components",
             "--no-same-owner",
             "--no-same-permissions",
@@ -194,7 +195,8 @@ class HintsTest {
             index++;
         }
         // A quoted value can contain the options of another program.
-var options = OPTION.matcher(String.join(" ", List.of(words).subList(index, words.length)).replaceAll("='[^']*'", ""));
+        var options = OPTION.matcher(
+                String.join(" ", List.of(words).subList(index, words.length)).replaceAll("='[^']*'", ""));
         while (options.find()) {
             if (command.getCommandSpec().findOption(options.group(1)) == null) {
                 errors.add(command.getCommandSpec().qualifiedName() + " has no option " + options.group(1));
@@ -259,13 +261,14 @@ var options = OPTION.matcher(String.join(" ", List.of(words).subList(index, word
                 // Not a runbook variable: kms_key is a query parameter in S3 store URLs.
                 "kms_key",
                 // Keywords of Ansible tasks.
- "changed_when", "signed_by",
- // A user's variable in an example.
+                "changed_when",
+                "signed_by",
+                // A user's variable in an example.
                 "db_password");
         var errors = new ArrayList<String>();
         for (var text : allTexts()) {
             if (text.file().matches(".*/(jinja|playbooks)/.*")) {
- // These messages name the filters of Jinja, the methods of Python and the keywords of Ansible.
+                // These messages name the filters of Jinja, the methods of Python and the keywords of Ansible.
                 continue;
             }
             // Skip names that start with rb_, because they belong to the shell scripts that run on hosts.

@@ -58,7 +58,8 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                                 "read the status of " + path,
                                 Map.of("stat", JSON),
                                 Map.of(),
-                                "stat", requireExpanded(path),
+                                "stat",
+                                requireExpanded(path),
                                 arguments.takeFlag("follow", false) ? "-L" : "",
                                 arguments.takeFlag("get_checksum", true) ? algorithm : "");
                     }
@@ -115,7 +116,8 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                         ? List.of("(", "-false")
                         : List.of("!", "-name", ".*", "(", "-false"));
         // In Python's patterns, a backslash and a caret after a bracket are ordinary characters.
- patterns.forEach(pattern -> words.addAll(List.of("-o", "-name", pattern.replace("\\", "\\\\").replace("[^", "[\\^"))));
+        patterns.forEach(pattern -> words.addAll(
+                List.of("-o", "-name", pattern.replace("\\", "\\\\").replace("[^", "[\\^"))));
         words.add(")");
         return createRead(
                 "list the files in " + String.join(", ", paths),
@@ -167,8 +169,9 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 : words.orElseGet(() -> ShellArgumentSplitter.splitCommandLine(line));
         boolean declaresNoChange = TaskEvaluator.isLiterallyFalse(scope.task.find("changed_when"));
         // The line says nothing about what another interpreter does.
- boolean isShellLine = usesShell && shell.matches("(/usr)?/bin/(ba|da)?sh");
- var preview = classify(isShellLine ? line : usesShell ? "" : String.join(" ", argv), isShellLine, declaresNoChange);
+        boolean isShellLine = usesShell && shell.matches("(/usr)?/bin/(ba|da)?sh");
+        var preview =
+                classify(isShellLine ? line : usesShell ? "" : String.join(" ", argv), isShellLine, declaresNoChange);
         if (!usesShell && arguments.takeFlag("expand_argument_vars", true)) {
             argv = expandVariables(argv);
         }
@@ -262,18 +265,21 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
     }
 
     private List<String> switchUser(List<String> argv) {
- return new TaskUser(scope).findOtherUser().map(user -> prepend(List.of("/sbin/runuser", "-u", user, "--"), argv)).orElse(argv);
- }
+        return new TaskUser(scope)
+                .findOtherUser()
+                .map(user -> prepend(List.of("/sbin/runuser", "-u", user, "--"), argv))
+                .orElse(argv);
+    }
 
- /** Ansible expands these forms. Taken literally, they would hide a file, and a guarded command would overwrite it. */
- private static String requireExpanded(String path) {
- if (path.matches("(?s)~[^/].*|.*\\$[{\\w].*")) {
- throw Refusals.unsupported("$NAME or ~USER in a path", "write out the path");
- }
- return path;
- }
+    /** Ansible expands these forms. Taken literally, they would hide a file, and a guarded command would overwrite it. */
+    private static String requireExpanded(String path) {
+        if (path.matches("(?s)~[^/].*|.*\\$[{\\w].*")) {
+            throw Refusals.unsupported("$NAME or ~USER in a path", "write out the path");
+        }
+        return path;
+    }
 
- private static List<String> prepend(List<String> wrapper, List<String> argv) {
+    private static List<String> prepend(List<String> wrapper, List<String> argv) {
         return Stream.concat(wrapper.stream(), argv.stream()).toList();
     }
 }

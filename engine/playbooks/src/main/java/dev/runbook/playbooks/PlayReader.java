@@ -42,7 +42,11 @@ record PlayReader(Expansion expansion, Play play) {
 
     private PlayNode readTask(Task task) {
         if (task.own().keys().contains("block")) {
- rejectKeys(task, "a block", key -> !key.matches("block|rescue|always") && (!Task.KEYWORDS.contains(key) || key.matches("loop|register|until")));
+            rejectKeys(
+                    task,
+                    "a block",
+                    key -> !key.matches("block|rescue|always")
+                            && (!Task.KEYWORDS.contains(key) || key.matches("loop|register|until")));
             return new PlayNode.Block(
                     readTasks(task.find("block"), task),
                     readTasks(task.find("rescue"), task),
@@ -53,9 +57,9 @@ record PlayReader(Expansion expansion, Play play) {
             return readTask(rewriteAction(task));
         }
         if (module.equals("include_tasks") || module.equals("include_role")) {
- rejectKeys(task, module, key -> key.matches("become.*|delegate_to|environment"));
- }
- if (!module.equals("import_tasks") && !module.equals("import_role")) {
+            rejectKeys(task, module, key -> key.matches("become.*|delegate_to|environment"));
+        }
+        if (!module.equals("import_tasks") && !module.equals("import_role")) {
             return new PlayNode.Single(task);
         }
         if (task.own().keys().stream().anyMatch(key -> key.equals("loop") || key.startsWith("with_"))) {
@@ -69,15 +73,19 @@ record PlayReader(Expansion expansion, Play play) {
     }
 
     /** Ansible rejects these keys too. If they were ignored, the tasks could run as another user or on another host. */
- private static void rejectKeys(Task task, String owner, Predicate<String> isInvalid) {
- for (var entry : task.own().entries()) {
- if (isInvalid.test(entry.name())) {
- throw Refusals.create("wrong-value", owner + " cannot have the key " + entry.name(), "correct the key, or move it to the tasks").at(entry.key().position());
- }
- }
- }
+    private static void rejectKeys(Task task, String owner, Predicate<String> isInvalid) {
+        for (var entry : task.own().entries()) {
+            if (isInvalid.test(entry.name())) {
+                throw Refusals.create(
+                                "wrong-value",
+                                owner + " cannot have the key " + entry.name(),
+                                "correct the key, or move it to the tasks")
+                        .at(entry.key().position());
+            }
+        }
+    }
 
- /** Turns {@code action: MODULE ARGUMENTS} into the usual form. */
+    /** Turns {@code action: MODULE ARGUMENTS} into the usual form. */
     private static Task rewriteAction(Task task) {
         var call = task.getCall();
         var entries = new ArrayList<>(Task.without(task.own(), call.name()).entries());

@@ -73,11 +73,15 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                     "running " + module + " as " + otherUser.get() + " in a run that has root's privileges",
                     "set `become: true` without `become_user` on the task, and set the `owner` and `group` of a file");
         }
-        boolean hasPlainText = module.equals("template") || Stream.of("content", "line", "block", "replace").anyMatch(name -> values.get(name) instanceof String);
- if (hasPlainText && scope.findFlag("no_log").orElse(false)) {
- throw Refusals.unsupported("`no_log` on a task whose text the plan would show", "encrypt the secret variables with Ansible Vault, and remove `no_log`");
- }
- return new Outcome.Change(type, parameters, arguments.flags());
+        boolean hasPlainText = module.equals("template")
+                || Stream.of("content", "line", "block", "replace")
+                        .anyMatch(name -> values.get(name) instanceof String);
+        if (hasPlainText && scope.findFlag("no_log").orElse(false)) {
+            throw Refusals.unsupported(
+                    "`no_log` on a task whose text the plan would show",
+                    "encrypt the secret variables with Ansible Vault, and remove `no_log`");
+        }
+        return new Outcome.Change(type, parameters, arguments.flags());
     }
 
     /** A step whose result can be read consists of one HTTP request, which needs no facts. */

@@ -194,11 +194,12 @@ record TaskEvaluator(TaskScope scope) {
         }
         var message = find.apply("var")
                 .map(name -> {
- // A computed name may come from a host, and must not become an expression.
- if (!(arguments.get("var") instanceof Scalar literal && !literal.isTemplate()) && !name.toString().matches("\\w+(\\.\\w+|\\[\\d+])*")) {
- throw Refusals.unsupported("a computed expression in `var`", "use `msg`");
- }
- var expression =
+                    // A computed name may come from a host, and must not become an expression.
+                    if (!(arguments.get("var") instanceof Scalar literal && !literal.isTemplate())
+                            && !name.toString().matches("\\w+(\\.\\w+|\\[\\d+])*")) {
+                        throw Refusals.unsupported("a computed expression in `var`", "use `msg`");
+                    }
+                    var expression =
                             scope.task.getCall().key().withText("(" + name + ") | default('VARIABLE IS NOT DEFINED!')");
                     return JinjaTemplate.parseExpression(expression).evaluate(scope::lookUp);
                 })

@@ -303,7 +303,10 @@ final class TaskRun {
                 condition,
                 hasUntil && toleratesFailure,
                 isEager && command.preview() != Outcome.Preview.IF_NEEDED ? tryGet(sample) : Optional.empty());
-        var text = DeferredValues.format("the task has failed with status ") + " ~ " + id + ".code" + (action.streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::hidesOutput) ? "" : " ~ ': ' ~ " + id + ".stderr");
+        var text = DeferredValues.format("the task has failed with status ") + " ~ " + id + ".code"
+                + (action.streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::hidesOutput)
+                        ? ""
+                        : " ~ ': ' ~ " + id + ".stderr");
         finish(result, evaluation, condition, branches.toMessage(branches.defer(text)));
         results.put(condition, result);
         return branches.combine(results);

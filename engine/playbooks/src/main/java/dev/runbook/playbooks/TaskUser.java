@@ -41,7 +41,12 @@ record TaskUser(TaskScope scope) {
                 .flatMap(ModuleArguments::parseBoolean);
         boolean becomes =
                 byVariable.or(() -> scope.findFlag("become")).orElse(usesSudo && !scope.expansion.isEscalated);
-        var named = (TaskEvaluator.findDelegate(scope).isPresent() ? host.variableText("ansible_become_user") : Optional.of(scope.lookUp("ansible_become_user")).filter(value -> !(value instanceof JinjaValue.Undefined)).map(Values::toText)).or(() -> scope.findKeyword("become_user").map(Values::toText));
+        var named = (TaskEvaluator.findDelegate(scope).isPresent()
+                        ? host.variableText("ansible_become_user")
+                        : Optional.of(scope.lookUp("ansible_become_user"))
+                                .filter(value -> !(value instanceof JinjaValue.Undefined))
+                                .map(Values::toText))
+                .or(() -> scope.findKeyword("become_user").map(Values::toText));
         if (becomes == usesSudo && (!becomes || named.isEmpty())) {
             return Optional.empty();
         }

@@ -61,27 +61,29 @@ record RevertRunPreparer(Engine engine, PreviousRun earlier, RunbookLoadRequest 
     }
 
     /** A plan that was read from one host must not decide what runs on a host that stores another plan. */
- private void requireOwnPlans(NodeSet fleet) throws UsageException {
- try {
- var digest = engine.store().findUntrustedPlanDigest(earlier.runId());
- for (var host : digest.isEmpty() ? Set.<String>of() : fleet.nodes().keySet()) {
- if (!fleet.node(host).hasPersistentLockAndJournal() || !digest.equals(RunOwnershipTransfer.readStoredPlanDigest(fleet, host, earlier.runId()))) {
- throw new UsageException(host + " does not store the plan of run " + earlier.runId() + " that was read from another host; leave out " + host + " with --limit");
- }
- }
- } catch (NodeUnreachableException | IOException e) {
- throw new UsageException("cannot compare the plans that the hosts store: " + e.getMessage());
- }
- }
+    private void requireOwnPlans(NodeSet fleet) throws UsageException {
+        try {
+            var digest = engine.store().findUntrustedPlanDigest(earlier.runId());
+            for (var host : digest.isEmpty() ? Set.<String>of() : fleet.nodes().keySet()) {
+                if (!fleet.node(host).hasPersistentLockAndJournal()
+                        || !digest.equals(RunOwnershipTransfer.readStoredPlanDigest(fleet, host, earlier.runId()))) {
+                    throw new UsageException(host + " does not store the plan of run " + earlier.runId()
+                            + " that was read from another host; leave out " + host + " with --limit");
+                }
+            }
+        } catch (NodeUnreachableException | IOException e) {
+            throw new UsageException("cannot compare the plans that the hosts store: " + e.getMessage());
+        }
+    }
 
- private PlanResult plan(NodeSet fleet, Inventory inventory, SecretResolver resolver) throws UsageException {
+    private PlanResult plan(NodeSet fleet, Inventory inventory, SecretResolver resolver) throws UsageException {
         var gathered =
                 FactCollector.collectFacts(fleet, inventory.listHostsByGroup(), engine.clock(), List.of(), _ -> {});
         if (!gathered.unreachable().isEmpty()) {
             return new PlanResult.PreflightFailure(gathered.unreachable());
         }
         requireOwnPlans(fleet);
- var identity = RunIdentityGenerator.createRunIdentity(engine.store(), engine.clock());
+        var identity = RunIdentityGenerator.createRunIdentity(engine.store(), engine.clock());
         return switch (new RevertPlanBuilder(fleet, earlier.runId(), earlier.state())
                 .build(identity, gathered.facts())) {
             case Planner.PlanningResult.RejectedPlan(var problems) -> new PlanResult.PreflightFailure(problems);
@@ -91,7 +93,11 @@ record RevertRunPreparer(Engine engine, PreviousRun earlier, RunbookLoadRequest 
                         .toList();
                 var call = new RunEvent.RunInvocation(
                         earlier.startEvent().call().runbookFile(),
-                        inventories, earlier.startEvent().call().inputs().containsKey("ansible_become") ? Map.of("ansible_become", "true") : Map.of(), identity.artifacts().toString());
+                        inventories,
+                        earlier.startEvent().call().inputs().containsKey("ansible_become")
+                                ? Map.of("ansible_become", "true")
+                                : Map.of(),
+                        identity.artifacts().toString());
                 var needed = RunSecrets.of(plan, call);
                 // The check that follows reports the missing secrets.
                 var secrets = resolver.resolve(needed.listSecretNames(), _ -> {});

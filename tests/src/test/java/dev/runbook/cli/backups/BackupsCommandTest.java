@@ -74,7 +74,8 @@ class BackupsCommandTest {
         run("verify", prod + "/" + older).expect(ExitCode.DONE);
         assertThat(run("verify", prod, "-i", "h1,").expect(ExitCode.BAD_INPUT).stderr())
                 .contains("--inventory requires --drill");
-        assertThat(run("verify", prod, "--drill").expect(ExitCode.BAD_INPUT).stderr()).contains("pass an inventory with -i FILE");
+        assertThat(run("verify", prod, "--drill").expect(ExitCode.BAD_INPUT).stderr())
+                .contains("pass an inventory with -i FILE");
         assertThat(run("verify", prod, "--host-files")
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())

@@ -70,9 +70,13 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
         try {
             var revert = later.findRevert(host);
             // A host adds only finished runs to a series.
- if (revert.isPresent() && node.readRunFile(revert.get(), "series").isEmpty()) {
- problems.add(Problem.onHost(host, "not-reverted", "run " + revert.get() + " began to revert run " + run + " and has not finished", "resume that run, or roll it back"));
- } else if (revert.isPresent()) {
+            if (revert.isPresent() && node.readRunFile(revert.get(), "series").isEmpty()) {
+                problems.add(Problem.onHost(
+                        host,
+                        "not-reverted",
+                        "run " + revert.get() + " began to revert run " + run + " and has not finished",
+                        "resume that run, or roll it back"));
+            } else if (revert.isPresent()) {
                 var summary = "run " + revert.get() + " has already reverted run " + run + " on this host";
                 problems.add(Problem.onHost(host, "not-reverted", summary, "").asWarning());
             } else if (scheduler.hasChanges()) {

@@ -227,7 +227,7 @@ final class ScriptExamples {
                 PathAction.write("/etc/key", TOKEN).withAttributes(PRIVATE),
                 new ControllerEvaluatedAction.PrintMessage(RunTimeText.of("done")),
                 new ControllerEvaluatedAction.Fail("the task succeeded", RunTimeText.of("failed")),
- new ControllerEvaluatedAction.AssertCondition(
+                new ControllerEvaluatedAction.AssertCondition(
                         new RunTimeExpression("true", "{}", Map.of(), Optional.of(true)), Optional.empty()),
                 new RunCommandAction(
                                 List.of("env"),
