@@ -1,6 +1,7 @@
 package dev.runbook.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepPlan;
@@ -103,6 +104,25 @@ class RevertRunTest extends LocalShellsTestBase {
         assertThat(file).hasContent("old");
         revert(revert, Optional.empty());
         assertThat(file).hasContent("new");
+    }
+
+    @Test
+    void refusesWhileEarlierRevertIsUnfinished() throws Exception {
+        var run = apply(WRITE.formatted("new")).run();
+        var revert = revert(run, Optional.empty());
+        // Only a finished run has this file.
+        Files.delete(directory.resolve("host-a/runs/" + revert + "/series"));
+
+        assertThat(planRevert(run, Optional.empty())).isInstanceOf(PlanResult.PreflightFailure.class);
+        assertThat(problems).map(Problem::summary).anyMatch(text -> text.endsWith("has not finished"));
+    }
+
+    @Test
+    void refusesPlanFromAnotherHostThatThisHostDoesNotStore() throws Exception {
+        var run = apply(WRITE.formatted("new")).run();
+        Files.writeString(directory.resolve("state/runs/" + run + "/untrusted-plan"), "0".repeat(64));
+
+        assertThatThrownBy(() -> planRevert(run, Optional.empty())).hasMessageContaining("does not store the plan");
     }
 
     private PlanResult planRevert(String run, Optional<String> limit) throws UsageException {
