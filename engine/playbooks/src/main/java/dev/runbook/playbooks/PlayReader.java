@@ -188,7 +188,7 @@ record PlayReader(Expansion expansion, Play play) {
                         .filter(_ ->
                                 name.matches("\\w+") && directory.toString().contains("/ansible_collections/"))
                         .map(collection -> collection + "." + name)
-                        .orElse(name.substring(name.lastIndexOf('/') + 1)),
+                        .orElse(name.replaceAll(".*/(?=[^/])|/+$", "")),
                 directory,
                 files.readVariables(parts.apply("defaults")),
                 files.readVariables(parts.apply("vars")),

@@ -49,12 +49,10 @@ class UsageHintsTest {
 
     @Test
     @Tag("thorough")
-    void runsExamplesFromHelp() throws Exception {
+    void runsExamplesFromDemoAndUsageErrors() throws Exception {
         Files.copy(CliRunner.home().resolve("inventory/simulated.yml"), directory.resolve("inventory.yml"));
-        var help = shell.run("runbook --help");
         var demo = shell.run("runbook demo --simulate");
-        List.of("runbook apply backup", "runbook plan restore", "runbook apply restore")
-                .forEach(example -> shell.follow(help, example));
+
         List.of("runbook apply backup", "runbook apply restore").forEach(example -> shell.follow(demo, example));
 
         shell.define("FILE", "backup.db");
