@@ -13,7 +13,6 @@ import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.InventoryHost;
-import dev.runbook.language.ansible.AnsibleEquivalents;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -120,11 +119,10 @@ record TaskEvaluator(TaskScope scope) {
                         .find(module)
                         .or(() -> new CommandModules(scope, arguments).find(module))
                         .or(() -> new StepModules(scope, arguments).find(module))
-                        .orElseThrow(() -> Refusals.unsupported(
-                                "the module " + module,
-                                AnsibleEquivalents.findModuleHint(module, List.of())
-                                        .or(() -> AnsibleEquivalents.findModuleHint("any other module", List.of()))
-                                        .orElseThrow()));
+                        .orElseThrow(
+                                () -> Refusals.unsupported(
+                                        "the module " + module,
+                                        "use a module from docs/reference/playbooks.md, or a `command` task, which a rollback does not undo"));
         };
         if (!(outcome instanceof Outcome.Include || outcome instanceof Outcome.Passed)) {
             TaskScope.requireNoneLeft(arguments);
