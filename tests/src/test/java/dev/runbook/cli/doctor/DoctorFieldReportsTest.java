@@ -278,7 +278,7 @@ class DoctorFieldReportsTest {
         cluster.awaitWorking(cp3);
     }
 
-    /** None of these faults makes a component fail its health check. */
+    /** Injects faults that the health checks of etcd and Kubernetes do not detect. */
     @Test
     void findsFaultsInObjectsAndInFilesOfRunningMember() throws IOException {
         var binding = ObjectMutation.deleteBinding();

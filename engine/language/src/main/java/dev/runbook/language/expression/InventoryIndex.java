@@ -28,7 +28,7 @@ public final class InventoryIndex {
     private final Inventory inventory;
     private final boolean hasFacts;
 
-    /** The words in the templates of each variable, on any host. */
+    /** For each variable, the words that occur in its templates on any host. */
     private final Map<String, Set<String>> words = new HashMap<>();
 
     private boolean usesFacts;

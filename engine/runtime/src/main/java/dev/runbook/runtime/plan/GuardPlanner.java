@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class GuardPlanner {
     private static final Pattern WORD = Pattern.compile("\\w+");
 
-    /** What the plan knows about the result of a step. */
+    /** The parts of a step's result that are known during planning. */
     private record Result(HandlerTrigger step, Optional<Boolean> hasChanged, Optional<CommandResult> sample) {}
 
     /** What the plan knows about a guard. */

@@ -207,7 +207,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
                 .toList();
     }
 
-    /** Returns the newest group that deleted or changed objects, passing over what other programs did shortly after it. */
+    /** Returns the newest group that deleted or changed objects. Ignores changes that controllers made shortly after that group. */
     public Optional<ChangeGroup> findProbableAccident(List<ChangeGroup> newestFirst) {
         var candidates = newestFirst.stream()
                 .filter(group -> !group.onlyCreates() && !group.isRepetitive())

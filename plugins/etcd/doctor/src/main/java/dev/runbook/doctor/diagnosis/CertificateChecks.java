@@ -31,7 +31,7 @@ record CertificateChecks(ClusterView cluster, ShellCommandBuilder commands, Dura
                 .toList();
     }
 
-    /** Returns whether an expired certificate explains a host's failures. Those of other hosts count without quorum. */
+    /** Returns whether an expired certificate explains a host's failures. If the cluster has no quorum, the certificates of all hosts are considered. */
     boolean blocks(HostFacts host) {
         return listExpiringWithin(Duration.ZERO).stream()
                 .anyMatch(file -> isUsedByComponent(file) && (file.host().equals(host.host()) || !cluster.hasQuorum()));

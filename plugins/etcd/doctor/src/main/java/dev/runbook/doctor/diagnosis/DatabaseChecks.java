@@ -231,7 +231,8 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 sequence,
                 "keys that only this member has are lost, but its old files are kept",
                 premises)));
-        // A majority that has started without data agrees too.
+        // Members that restarted with empty data directories also agree with each other, so the minority may have the
+        // data.
         if (members.isAhead(blamed.get().host(), others.getFirst())) {
             steps.addFirst(new MemberStateChecks(cluster, commands, blamed.get())
                     .buildKeepDataStep()

@@ -115,7 +115,8 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
                     difference + "; no specified member belongs to a majority",
                     "run `runbook doctor` to find the member with the wrong data");
         }
-        warnings.add("warning: " + difference + ". The backup comes from the majority. Run `runbook doctor`");
+        warnings.add("warning: " + difference
+                + ". The backup is taken from a member that agrees with the majority. Run `runbook doctor`");
         return majority;
     }
 
