@@ -16,12 +16,17 @@ import java.util.stream.Stream;
  * Tracks the backups that no later backup continues, as after a start of etcd with empty directories. Each new backup
  * compares its member with the previous backup and with those that are already tracked, and records the result in its
  * manifest. The record therefore outlives the pruning of the backups in between.
- *
- * @param backups the backups of one cluster that have a readable manifest, newest first
  */
-public record BackupContinuity(List<Backup> backups) {
-    public BackupContinuity {
-        backups = backups.stream()
+public final class BackupContinuity {
+    private final List<Backup> all;
+
+    /** The backups that have a readable manifest. */
+    private final List<Backup> backups;
+
+    /** Takes the backups of one cluster, newest first. */
+    public BackupContinuity(List<Backup> all) {
+        this.all = List.copyOf(all);
+        this.backups = all.stream()
                 .filter(backup ->
                         !backup.futureDated() && backup.findSnapshotContent().isPresent())
                 .toList();
@@ -69,8 +74,13 @@ public record BackupContinuity(List<Backup> backups) {
      */
     public List<String> compareWithMember(Function<DataFingerprint, DataFingerprint> member) {
         var tracked = listUncontinued();
-        return backups.stream()
+        return all.stream()
                 .filter(backup -> {
+                    // Without its manifest, nothing can show that the member has the writes of a tracked backup.
+                    if (!backups.contains(backup)) {
+                        return tracked.contains(backup.name())
+                                && backup.snapshot().isPresent();
+                    }
                     var earlier = toFingerprint(backup);
                     return tracked.contains(backup.name())
                             ? !member.apply(earlier).hasLastWriteOf(earlier)

@@ -15,6 +15,7 @@ import dev.runbook.controlplane.model.BackupTarget;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.etcd.client.LocalEtcd;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -139,6 +140,27 @@ class BackupContinuityTest {
         rolledBack.etcdctl("compact", "7");
 
         assertThat(List.of(backUp(rolledBack).backup(), good)).isEqualTo(prune());
+    }
+
+    @Test
+    void keepsBackupBeforeLostBackupWhoseManifestIsDamaged() throws Exception {
+        var first = startEmpty();
+        put(first, "a", "old");
+        var older = backUp(first).backup();
+        put(first, "bc", "old");
+        var lost = backUp(first).backup();
+        var empty = startEmpty();
+        backUp(empty);
+        try (var files = Files.walk(directory.resolve("prod"))) {
+            var manifest = files.filter(file -> file.toString().matches(".*" + lost + ".*json"))
+                    .findFirst();
+            Files.writeString(manifest.orElseThrow(), "{");
+        }
+
+        var later = backUp(empty);
+
+        assertThat(DefaultBackupWriter.findWarning(later).orElseThrow()).contains(lost);
+        assertThat(prune()).containsExactly(later.backup(), lost, older);
     }
 
     @Test
