@@ -69,8 +69,9 @@ class DoctorMutationTest {
 
     @Test
     void diagnosesTwoFixedMutations(@TempDir Path directory) throws IOException {
-        assertThat(runMutations(directory, 0, 16, 2, false))
-                .as("see %s", REPORTS.toAbsolutePath())
+        var scores = runMutations(directory, 0, 16, 2, false);
+        assertThat(scores)
+                .as("%s", Files.readString(REPORTS.resolve("diagnoses.txt")))
                 .containsExactly(Score.RIGHT, Score.RIGHT);
     }
 

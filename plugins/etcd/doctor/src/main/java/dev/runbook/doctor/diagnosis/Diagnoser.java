@@ -7,7 +7,6 @@ import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.doctor.evidence.Evidence;
-import dev.runbook.doctor.evidence.ServiceEvidence;
 import dev.runbook.doctor.evidence.ServiceObservation.RunningProcess;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
@@ -96,9 +95,8 @@ public final class Diagnoser {
     /** Returns whether the evidence shows a fault that does not go away when the components have finished starting. */
     public static boolean hasLastingFault(Evidence evidence, ShellCommandBuilder commands) {
         // A member that opens its peer port between the probes of two hosts looks partitioned.
-        boolean isMemberStarting = evidence.services().stream(RunningProcess.class)
-                .anyMatch(process -> process.component().equals(ETCD)
-                        && process.age().compareTo(ServiceEvidence.STARTUP_PERIOD) < 0);
+        boolean isMemberStarting = evidence.services()
+                .has(RunningProcess.class, it -> it.component().equals(ETCD) && it.isStarting());
         return listUnconfirmedCauses(evidence, commands).stream()
                 .filter(Cause::isError)
                 .map(Cause::kind)

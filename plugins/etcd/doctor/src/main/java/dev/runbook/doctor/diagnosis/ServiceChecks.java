@@ -174,7 +174,17 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .filter(symptom ->
                         !symptom.dependsOnApi() || !(lacksApi || isRequestPathBroken() || lacksPermission(component)))
                 .filter(symptom -> !isExplained(host, component, !symptom.dependsOnApi(), causes))
+                .filter(symptom -> !symptom.dependsOnApi() || !mayReportLate(host, causes))
                 .map(symptom -> describeSymptom(host, symptom));
+    }
+
+    /**
+     * Returns whether the status in the API may lag, because a kubelet that starts reports its pods as not ready until
+     * it has probed them. The examination waits for that only if it has found no other fault.
+     */
+    private boolean mayReportLate(HostFacts host, List<Cause> causes) {
+        return causes.stream().anyMatch(Cause::isError)
+                && streamProcesses(KUBELET).anyMatch(it -> it.host().equals(host.host()) && it.isStarting());
     }
 
     private boolean hasExpiredKubeconfig(HostFacts host) {

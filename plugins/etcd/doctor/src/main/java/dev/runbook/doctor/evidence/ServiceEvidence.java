@@ -65,6 +65,6 @@ public record ServiceEvidence(List<ServiceObservation> observations) {
     }
 
     private Stream<RunningProcess> streamStartingProcesses() {
-        return stream(RunningProcess.class).filter(process -> process.age().compareTo(STARTUP_PERIOD) < 0);
+        return stream(RunningProcess.class).filter(RunningProcess::isStarting);
     }
 }

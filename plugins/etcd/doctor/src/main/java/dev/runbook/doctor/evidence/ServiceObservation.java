@@ -13,7 +13,11 @@ public sealed interface ServiceObservation {
      * @param skipsElection whether the health checks of the process show that it takes part in no leader election
      */
     record RunningProcess(String host, String component, String id, Duration age, long restarts, boolean skipsElection)
-            implements ServiceObservation {}
+            implements ServiceObservation {
+        public boolean isStarting() {
+            return age.compareTo(ServiceEvidence.STARTUP_PERIOD) < 0;
+        }
+    }
 
     /**
      * A sign that a component fails, although its process may be running.

@@ -225,6 +225,18 @@ class ServiceChecksTest {
         assertThat(cluster.hasLastingFault()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"8,true,kube-scheduler", "8,false,etcd", "300,true,etcd kube-scheduler"})
+    void ignoresLateStatusFromNewKubeletNextToOtherFault(int age, boolean hasOtherFault, String components) {
+        var cluster = stacked()
+                .observe(new RunningProcess("cp2", KUBELET, "7", Duration.ofSeconds(age), 0, false))
+                .observe(new Symptom("cp2", "etcd", "has a pod that is not ready", List.of(), true));
+        if (hasOtherFault) {
+            cluster.stopContainer("cp2", SCHEDULER);
+        }
+        assertThat(cluster.diagnose().causes()).extracting(Cause::component).containsExactly(components.split(" ", -1));
+    }
+
     @Test
     void mergesOnlyHostsThatFailForSameReason() {
         var cluster = stacked();
