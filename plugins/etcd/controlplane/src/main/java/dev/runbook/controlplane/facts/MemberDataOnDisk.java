@@ -56,6 +56,17 @@ public sealed interface MemberDataOnDisk {
                     Optional.empty()));
         }
 
+        /** Returns the position of the database without the entries that only the log has. */
+        public DataFingerprint describeDatabase() {
+            return new DataFingerprint(
+                    clusterId,
+                    revision.orElse(1L),
+                    revision.orElse(Long.MAX_VALUE),
+                    Optional.of(new DataFingerprint.LogPosition(term, applied)),
+                    Optional.empty(),
+                    Optional.empty());
+        }
+
         public RecoverableData withCluster(Optional<DataFingerprint> observed) {
             return new RecoverableData(
                     files,

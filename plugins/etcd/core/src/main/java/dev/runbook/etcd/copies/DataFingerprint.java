@@ -47,6 +47,11 @@ public record DataFingerprint(
         return new DataFingerprint(clusterId, revision, revision, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
+    /** Returns the evidence about the database alone. The entries that only a log has may never have been committed. */
+    public DataFingerprint withoutLog() {
+        return new DataFingerprint(clusterId, revision, revision, Optional.empty(), hash, writes);
+    }
+
     public DataRelation compareWith(DataFingerprint other) {
         if (compareHashes(other).equals(Optional.of(false))
                 || listWrites().stream()
@@ -113,13 +118,17 @@ public record DataFingerprint(
         return listWrites().stream().max(Comparator.comparingLong(SampledWrite::revision));
     }
 
+    /** Returns whether this copy has come at least as far as the other copy. That does not show a common history. */
+    public boolean reaches(DataFingerprint other) {
+        return revision >= other.highestRevision || (highestRevision >= other.revision && hasLogOf(other));
+    }
+
     private boolean covers(DataFingerprint other) {
-        boolean reaches = revision >= other.highestRevision || (highestRevision >= other.revision && hasLogOf(other));
         // A restore keeps the early writes and may drop the later ones, so after a restore only the last write counts.
         boolean agrees = clusterId.equals(other.clusterId)
                 ? sharesWriteWith(other)
                 : other.findLastWrite().filter(listWrites()::contains).isPresent();
-        return reaches && (agrees || compareHashes(other).orElse(false) || other.hasNeverStoredKey());
+        return reaches(other) && (agrees || compareHashes(other).orElse(false) || other.hasNeverStoredKey());
     }
 
     /** Returns whether the hashes are equal, or empty if they are not comparable. */

@@ -19,7 +19,9 @@ import dev.runbook.doctor.evidence.Evidence;
 import dev.runbook.doctor.evidence.HostEvidence;
 import dev.runbook.doctor.evidence.MemberStorage;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.LatestBackup;
 import dev.runbook.steps.shared.MemberDiagnostics;
+import dev.runbook.steps.shared.RecoverySource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -449,11 +451,9 @@ final class ClusterView {
     }
 
     private static boolean isAheadOfConfiguredDirectory(HostFacts host, MemberDataOnDisk.RecoverableData data) {
-        long revision = data.revision().orElse(1L);
         return !hasDataFiles(host.member().orElseThrow())
-                || (host.memberStatus().stream().allMatch(status -> status.revision() < revision)
-                        && findRecoverableData(host).stream()
-                                .allMatch(own -> own.revision().orElse(1L) < revision));
+                || RecoverySource.ofMember(host).stream()
+                        .allMatch(own -> data.fingerprint().isAheadOf(own.fingerprint()));
     }
 
     /**
@@ -461,16 +461,12 @@ final class ClusterView {
      * that start with such data could elect a leader among themselves, and would lose those writes.
      */
     private boolean isDataElsewhereOutdated() {
-        long reach = etcdHosts().stream()
-                .flatMap(this::streamDataElsewhere)
-                .mapToLong(copy -> copy.data().fingerprint().highestRevision())
-                .max()
-                .orElse(0);
-        return evidence.backup().filter(backup -> backup.revision() > reach).isPresent()
-                || status().filter(status -> status.revision() > reach).isPresent()
-                || etcdHosts().stream()
-                        .flatMap(host -> findRecoverableData(host).stream())
-                        .anyMatch(data -> data.revision().orElse(1L) > reach);
+        var copies = etcdHosts().stream().flatMap(this::streamDataElsewhere).toList();
+        var members = etcdHosts().stream().flatMap(host -> RecoverySource.ofMember(host).stream());
+        return Stream.concat(members, evidence.backup().map(LatestBackup::toSource).stream())
+                .map(source -> source.fingerprint().withoutLog())
+                .anyMatch(known -> copies.stream()
+                        .allMatch(copy -> known.isAheadOf(copy.data().fingerprint())));
     }
 
     /**

@@ -301,7 +301,8 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                     candidates, Comparator.comparingLong(each -> each.data().applied()));
             var others = candidates.stream()
                     .filter(other -> !other.equals(best) && other.etcd().isPresent())
-                    .collect(Collectors.partitioningBy(other -> other.hasWritesOfDatabase(database)));
+                    .collect(Collectors.partitioningBy(other ->
+                            other.data().fingerprint().reaches(database.data().describeDatabase())));
             var advice = new ArrayList<>(formatDatabaseOnlyAdvice(database));
             others.getOrDefault(false, List.of())
                     .forEach(other -> advice.add("The data on " + other.name() + " was not tried, because it lacks "
@@ -598,16 +599,6 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                                     .flatMap(own -> other.data.content().map(own::compareWith))
                                     .filter(DataConflict::isConflict)
                                     .isEmpty());
-        }
-
-        /** Returns whether a snapshot of this data has every write in the database of data with the same history. */
-        boolean hasWritesOfDatabase(CandidateDataDirectory other) {
-            return (data.term() >= other.data().term()
-                            && lastRecoverableIndex() >= other.data().applied())
-                    || other.data()
-                            .revision()
-                            .filter(revision -> toSource().revision() >= revision)
-                            .isPresent();
         }
 
         RecoverySource.Directory toSource() {

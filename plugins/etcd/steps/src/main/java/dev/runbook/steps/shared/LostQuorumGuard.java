@@ -5,6 +5,7 @@ import dev.runbook.cluster.facts.ReplayFacts;
 import dev.runbook.controlplane.action.VerifyLogUnchangedAction;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.model.ControlPlaneRoles;
+import dev.runbook.etcd.copies.DataFingerprint;
 import dev.runbook.runtime.plan.Plan;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,8 +20,10 @@ public final class LostQuorumGuard {
     /** Returns the check for a stopped member, if the plan relies on a snapshot that is not older than any member. */
     public static Optional<VerifyLogUnchangedAction> createCheck(
             ClusterFacts cluster, String host, long snapshotRevision) {
+        var snapshot = DataFingerprint.ofRevision("", snapshotRevision);
         return hasLeader(cluster)
-                        || streamOwnData(cluster).anyMatch(directory -> directory.revision() > snapshotRevision)
+                        || streamOwnData(cluster)
+                                .anyMatch(own -> own.fingerprint().isAheadOf(snapshot))
                 ? Optional.empty()
                 : streamOwnData(cluster)
                         .filter(directory -> directory.host().equals(host))
