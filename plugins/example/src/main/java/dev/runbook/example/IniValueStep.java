@@ -35,16 +35,25 @@ public final class IniValueStep extends FileStepType<IniValueStep.Parameters> {
         @Override
         public String apply(String content, String value) {
             var lines = new ArrayList<>(content.lines().toList());
-            if (!lines.contains("[" + section + "]")) {
-                lines.add("[" + section + "]");
+            var names = lines.stream()
+                    .map(line -> line.split("=", 2)[0].replace("\uFEFF", "").strip())
+                    .toList();
+            int start = names.indexOf("[" + section + "]") + 1;
+            var keys = names.stream()
+                    .skip(start)
+                    .takeWhile(name -> !name.startsWith("["))
+                    .toList();
+            if (start == 0) {
+                lines.addAll(List.of("[" + section + "]", key + " = " + value));
+            } else if (names.lastIndexOf("[" + section + "]") >= start || keys.indexOf(key) != keys.lastIndexOf(key)) {
+                throw new IllegalArgumentException("the file repeats [" + section + "] or its key " + key);
+            } else if (keys.contains(key)) {
+                lines.set(start + keys.indexOf(key), key + " = " + value);
+            } else {
+                lines.add(start, key + " = " + value);
             }
-            int start = lines.indexOf("[" + section + "]") + 1;
-            var rest = lines.stream().skip(start).takeWhile(line -> !line.startsWith("["));
-            var keys = rest.map(line -> line.split("=", 2)[0].strip()).toList();
-            var entries = lines.subList(start, start + keys.size());
-            entries.removeIf(line -> line.split("=", 2)[0].strip().equals(key));
-            entries.add(Math.max(keys.indexOf(key), 0), key + " = " + value);
-            return String.join("\n", lines) + "\n";
+            var lineBreak = content.contains("\r\n") ? "\r\n" : "\n";
+            return String.join(lineBreak, lines) + lineBreak;
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.StoredName;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,13 +53,12 @@ public record BlockEdit(
     @Override
     public String apply(String content, String revealed) {
         var lines = ByteStrings.split(content, ByteStrings.ANY_LINE);
-        int begin = findMarker(lines, beginMarker);
-        int end = findMarker(lines, endMarker);
-        int position = Math.min(begin, end);
+        var markers = findMarkers(lines);
+        int position = markers.isEmpty() ? -1 : markers.get(markers.size() - 2);
         boolean usesCrLf = position >= 0 && lines.get(position).endsWith("\r\n");
         var blankLines = usesCrLf ? List.of("\n", "\r\n") : List.of("\n");
         if (position >= 0) {
-            lines.subList(position, Math.max(begin, end) + 1).clear();
+            lines.subList(position, markers.getLast() + 1).clear();
         } else {
             position = findInsertPosition(lines);
         }
@@ -79,10 +79,31 @@ public record BlockEdit(
         return String.join("", lines);
     }
 
-    /** Returns the last line with the marker, or -1. An editor may have converted or removed its line break. */
-    private static int findMarker(List<String> lines, String marker) {
-        var encoded = ByteStrings.encode(marker);
-        return LineEdit.findLine(lines, List.of(encoded + "\n", encoded + "\r\n", encoded)::contains, false);
+    /**
+     * Returns the positions of the marker lines, which must form pairs. With a stray marker, Ansible takes the lines of
+     * the user for a part of the block, and deletes them. An editor may have converted or removed a marker's line break.
+     */
+    private List<Integer> findMarkers(List<String> lines) {
+        var markers = List.of(ByteStrings.encode(beginMarker), ByteStrings.encode(endMarker));
+        var positions = new ArrayList<Integer>();
+        for (int index = 0; index < lines.size(); index++) {
+            int marker = markers.indexOf(lines.get(index).replaceFirst("\r?\n\\z", ""));
+            if (marker >= 0) {
+                if (marker != positions.size() % 2) {
+                    throw refuseMarker(marker == 0 ? positions.getLast() : index);
+                }
+                positions.add(index);
+            }
+        }
+        if (positions.size() % 2 == 1) {
+            throw refuseMarker(positions.getLast());
+        }
+        return positions;
+    }
+
+    private static IllegalArgumentException refuseMarker(int index) {
+        return new IllegalArgumentException("the marker in line " + (index + 1)
+                + " of the file has no partner, so the extent of the block is unknown; remove it, or add its partner");
     }
 
     private int findInsertPosition(List<String> lines) {

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TextEditTest {
     /** See https://github.com/ansible/ansible/issues/74365 and https://github.com/ansible/ansible/issues/20413. */
@@ -33,6 +35,15 @@ class TextEditTest {
         var edit = new BlockEdit(SecretText.of("a\nb"), "<", ">", Optional.empty(), Optional.empty(), true, true);
         assertConverges(edit, "\r\n<\r\nold\r\n>\r\nx\r\n", "\r\n<\r\na\r\nb\r\n>\r\n\r\nx\r\n");
         assertConverges(edit, "<\nold\n>", "<\na\nb\n>\n");
+    }
+
+    /** See https://github.com/vshulcz/deja-vu/issues/1701 for the same loss in another tool. */
+    @ParameterizedTest
+    @CsvSource({"< user,1", "user >,2", "> user <,1", "< old > user >,5", "< user < old >,1", "< old > user <,5"})
+    void refusesMarkerWithoutPartner(String lines, int line) {
+        var edit = new BlockEdit(SecretText.of("a"), "<", ">", Optional.empty(), Optional.empty(), false, false);
+        assertThatThrownBy(() -> edit.apply(lines.replace(' ', '\n'), "a"))
+                .hasMessageStartingWith("the marker in line " + line + " of the file has no partner");
     }
 
     @Test

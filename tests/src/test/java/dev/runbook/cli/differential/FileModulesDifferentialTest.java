@@ -96,6 +96,12 @@ class FileModulesDifferentialTest {
                             .isPresent();
         }
 
+        /** A documented difference, which TextEditTest covers: such a file is refused. */
+        boolean hasStrayMarker() {
+            var markers = content.lines().filter(List.of(BEGIN, END)::contains).collect(Collectors.joining());
+            return !markers.replace(BEGIN + END, "").isEmpty();
+        }
+
         /** A documented difference: Ansible miscounts the lines of other text than ASCII, and fails at the end of a file. */
         boolean searchesWholeFile() {
             return has("block") && parameters.values().stream().anyMatch(value -> value.startsWith("(?m"));
@@ -107,7 +113,7 @@ class FileModulesDifferentialTest {
     @Test
     void editsTextLikeAnsibleOrRefuses() throws IOException {
         var cases = Stream.generate(this::generateEdit)
-                .filter(each -> !each.hasTextThatAnsibleMisses())
+                .filter(each -> !each.hasTextThatAnsibleMisses() && !each.hasStrayMarker())
                 .limit(COUNT)
                 .toList();
         var answers = Ansible.callModules(directory, cases);
@@ -206,7 +212,7 @@ class FileModulesDifferentialTest {
                     pick("insertafter", "insertbefore"), chance(20) ? pick("BOF", "EOF", "") : generatePattern(1));
         }
         Supplier<String> line = () -> isBlock && chance(30)
-                ? pick(BEGIN, END)
+                ? pick(BEGIN, END, BEGIN + "\nold\n" + END)
                 : repeat(
                         4,
                         () -> pick(

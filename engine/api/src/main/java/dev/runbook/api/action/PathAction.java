@@ -8,9 +8,12 @@ import dev.runbook.api.model.ShellArgumentSplitter;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.api.model.StoredNames;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -31,7 +34,7 @@ import java.util.stream.Stream;
  * those of the Ansible modules {@code copy} and {@code file}.
  *
  * @param path an absolute path, which may contain symbolic links and {@code ..}. The static methods throw an
- *     IllegalArgumentException for a relative path.
+ *     IllegalArgumentException for a relative path, and the other methods for an option that would have no effect.
  * @param attributes the mode, owner and group that the path must get
  */
 @StoredName("path.change")
@@ -62,7 +65,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
 
     /** Creates a symbolic link, or changes the target of an existing link. */
     public static PathAction link(String path, String target) {
-        return create(path, new Link(target, /* replacesFile= */ false));
+        return create(requireName(path), new Link(target, /* replacesFile= */ false));
     }
 
     /** Creates a directory and its missing parents. */
@@ -72,7 +75,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
 
     /** Removes a file, a symbolic link or a directory tree, which the run retains. */
     public static PathAction remove(String path) {
-        return create(path, new Absent());
+        return create(requireName(path), new Absent());
     }
 
     /**
@@ -84,13 +87,34 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
         return create(path, new WorkFile()).retainingOriginalAt(workPath);
     }
 
+    /** An empty name at the end of a path must not turn the change of one entry into that of its directory. */
+    private static String requireName(String path) {
+        if (path.matches("(?s).*/\\.{0,2}")) {
+            throw new IllegalArgumentException(
+                    "the path must end with a name, but is " + path + "; check whether a variable at its end is empty");
+        }
+        return path;
+    }
+
     private static PathAction create(String path, Goal goal) {
         var _ = PathResolution.normalizeAbsolutePath("path", path);
         return new PathAction(PathResolution.tidy(path), goal);
     }
 
+    /** Sets the owner and the group, and the mode if the argument has one. A link or a removal accepts none. */
     public PathAction withAttributes(RequestedFileAttributes other) {
-        return new PathAction(path, goal, other, options);
+        requireSupport("an owner or a mode", other.isEmpty() || !(goal instanceof Link || goal instanceof Absent));
+        return new PathAction(path, goal, other.withMode(other.mode().or(attributes::mode)), options);
+    }
+
+    private void requireSupport(String option, boolean isSupported) {
+        if (!isSupported) {
+            throw new IllegalArgumentException(option + " has no effect on this change: " + describe());
+        }
+    }
+
+    private boolean isWrite() {
+        return goal instanceof Text || goal instanceof Upload || goal instanceof Copy || goal instanceof WorkFile;
     }
 
     /** Sets the mode, in octal or symbolic. Throws an IllegalArgumentException if the mode is invalid. */
@@ -100,8 +124,9 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
         return withAttributes(changed);
     }
 
-    /** Sets whether an existing path is left as it is, including its owner and mode. */
+    /** Sets whether a write leaves an existing path as it is, including its owner and mode. */
     public PathAction keepingExisting(boolean keeps) {
+        requireSupport("keepingExisting", !keeps || isWrite());
         return with(new WriteOptions(
                 keeps, options.validator(), options.expectedSha256(), options.workPath(), options.permanentChange()));
     }
@@ -118,6 +143,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
     }
 
     public PathAction withValidator(Optional<WriteOptions.Validator> other) {
+        requireSupport("a validator", other.isEmpty() || isWrite() || goal instanceof Edit);
         return with(new WriteOptions(
                 options.keepsExisting(),
                 other,
@@ -132,6 +158,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
      * @param sha256 the hash of the current content, or {@link WriteOptions#MISSING}
      */
     public PathAction expecting(String sha256) {
+        requireSupport("an expected hash", isWrite());
         return with(new WriteOptions(
                 options.keepsExisting(),
                 options.validator(),
@@ -366,21 +393,29 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
          * @throws IllegalArgumentException if the edit fails. The message has none of the content.
          */
         public byte[] apply(byte[] content, String revealed) {
+            var start = HexFormat.of().formatHex(content, 0, Math.min(content.length, 2));
+            if (start.matches("fffe|feff") && !edit.charset().name().matches(".*UTF-(16|32).*")) {
+                throw new IllegalArgumentException("the file is in UTF-16 or UTF-32, which this edit cannot change");
+            }
             try {
-                var text = edit.charset()
-                        .newDecoder()
-                        .decode(ByteBuffer.wrap(content))
-                        .toString();
-                return edit.apply(text, revealed).getBytes(edit.charset());
+                var text = edit.charset().newDecoder().decode(ByteBuffer.wrap(content));
+                var result = edit.charset().newEncoder().encode(CharBuffer.wrap(edit.apply(text.toString(), revealed)));
+                return Arrays.copyOf(result.array(), result.limit());
             } catch (CharacterCodingException e) {
-                throw new IllegalArgumentException("the file is not valid " + edit.charset(), e);
+                throw new IllegalArgumentException("the file or its new text is not valid " + edit.charset(), e);
             } catch (RuntimeException | StackOverflowError e) {
-                // The message of an unintended exception, such as a NumberFormatException, may quote a private file.
-                throw e instanceof IllegalArgumentException intended && e.getClass() == IllegalArgumentException.class
-                        ? intended
+                throw e instanceof IllegalArgumentException refusal && isIntended(refusal)
+                        ? refusal
                         : new IllegalArgumentException(
                                 "the edit threw " + e.getClass().getName());
             }
+        }
+
+        /** The JDK and other libraries quote their input in a message, and that input may come from a private file. */
+        private boolean isIntended(IllegalArgumentException failure) {
+            var thrower = failure.getStackTrace().length == 0 ? "" : failure.getStackTrace()[0].getClassName();
+            return thrower.startsWith("dev.runbook.")
+                    || thrower.startsWith(edit.getClass().getPackageName() + ".");
         }
     }
 

@@ -149,7 +149,8 @@ public final class FilePlanner {
     private Optional<StepPlan> add(List<Action> transfers, PathAction requested) {
         var change = adaptToHost(requested);
         if (mayExposeSecrets(change)) {
-            if (PathResolution.resolve(state, change.path(), true) instanceof PathResolution.Resolved found
+            if (PathResolution.resolve(state, change.path(), change.goal() instanceof PathAction.Edit)
+                            instanceof PathResolution.Resolved found
                     && found.state()
                             .findAttributes()
                             .map(change.attributes()::applyTo)
