@@ -167,6 +167,11 @@ final class DataHistory {
         generations[member] = ERASED;
     }
 
+    void moveDataAside() {
+        runOn(_ -> true, "systemctl stop etcd; cp -a " + DATA + " " + DATA + ".bak");
+        select(_ -> true).forEach(this::erase);
+    }
+
     /** Stops the other members, and starts the erased ones. A single one forms a quorum with a member that has data. */
     void startErasedMembers() {
         runOn(index -> running[index], KILL);

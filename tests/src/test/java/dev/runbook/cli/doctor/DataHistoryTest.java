@@ -86,6 +86,17 @@ class DataHistoryTest {
         history.followAdviceAndCheckWrites();
     }
 
+    /** The state of kubernetes/kops#6764. */
+    @Test
+    void recoversDataNextToClusterThatHasStartedAnew(@TempDir Path directory) throws IOException {
+        var history = new DataHistory(cluster, cli, directory);
+        history.write(3);
+        history.moveDataAside();
+        history.startErasedMembers();
+        history.compact();
+        history.followAdviceAndCheckWrites();
+    }
+
     /** The state of etcd-io/etcd#13766. */
     @Test
     void namesMemberWithOtherValuesAndTakesNoBackup(@TempDir Path directory) throws IOException {

@@ -1,10 +1,12 @@
 package dev.runbook.backup.catalog;
 
 import dev.runbook.backup.BackupCheckResult;
+import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.BackupManifest.Snapshot;
 import dev.runbook.backup.BackupName;
 import dev.runbook.etcd.copies.DataFingerprint;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,11 +56,29 @@ public final class BackupContinuity {
                 break;
             }
             if (index + 1 < backups.size()
-                    && hasLost(toFingerprint(backups.get(index)), toFingerprint(backups.get(index + 1)))) {
+                    && isLost(
+                            backups.get(index + 1),
+                            toFingerprint(backups.get(index)),
+                            listMembers(backups.get(index)))) {
                 names.add(backups.get(index + 1).name());
             }
         }
         return names;
+    }
+
+    private static List<BackupManifest.Member> listMembers(Backup backup) {
+        return backup.findSnapshotContent().orElseThrow().members();
+    }
+
+    /** Another cluster that uses the store by mistake may have a revision that looks like the bump of a restore. */
+    private static boolean isLost(Backup backup, DataFingerprint later, List<BackupManifest.Member> members) {
+        var earlier = toFingerprint(backup);
+        var peerUrls = listMembers(backup).stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .toList();
+        boolean isRelated = later.sharesWriteWith(earlier)
+                || members.stream().anyMatch(member -> !Collections.disjoint(member.peerUrls(), peerUrls));
+        return isRelated ? hasLost(later, earlier) : later.mayLackWritesOf(earlier);
     }
 
     /** Returns whether a later copy may lack writes of an earlier copy, without a restore that explains the loss. */
@@ -70,9 +90,11 @@ public final class BackupContinuity {
      * Returns the record for a new backup. A restore does not release a backup that is already tracked, because the
      * restore may have used a backup from after the loss.
      *
+     * @param members the current member list
      * @param member returns the evidence from the member that is comparable with an earlier backup
      */
-    public List<String> compareWithMember(Function<DataFingerprint, DataFingerprint> member) {
+    public List<String> compareWithMember(
+            List<BackupManifest.Member> members, Function<DataFingerprint, DataFingerprint> member) {
         var tracked = listUncontinued();
         return all.stream()
                 .filter(backup -> {
@@ -84,7 +106,7 @@ public final class BackupContinuity {
                     var earlier = toFingerprint(backup);
                     return tracked.contains(backup.name())
                             ? !member.apply(earlier).hasLastWriteOf(earlier)
-                            : backup.equals(backups.getFirst()) && hasLost(member.apply(earlier), earlier);
+                            : backup.equals(backups.getFirst()) && isLost(backup, member.apply(earlier), members);
                 })
                 .map(backup -> backup.name().baseName())
                 .toList();

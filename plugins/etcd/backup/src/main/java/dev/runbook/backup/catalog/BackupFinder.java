@@ -50,9 +50,7 @@ public final class BackupFinder {
                             .limit(1))
                     .toList();
             var all = new ArrayList<>(notes);
-            names.forEach(name -> all.add("warning: the newest backup "
-                    + backup.name().baseName() + " may lack the writes in the earlier backup " + name.baseName()
-                    + ". To use that backup, select it by name"));
+            names.forEach(name -> all.add(formatLossWarning(backup, name)));
             return new SearchResult(backup, all, names);
         }
     }
@@ -262,6 +260,15 @@ public final class BackupFinder {
         if (complete.stream().allMatch(Backup::futureDated)) {
             throw createFutureTimestampError(store, now);
         }
-        return complete.stream().filter(backup -> !backup.futureDated()).toList();
+        var usable = complete.stream().filter(backup -> !backup.futureDated()).toList();
+        new BackupContinuity(usable)
+                .listProtected()
+                .forEach(name -> notes.accept(formatLossWarning(usable.getFirst(), name)));
+        return usable;
+    }
+
+    private static String formatLossWarning(Backup newest, BackupName earlier) {
+        return "warning: the newest backup " + newest.name().baseName() + " may lack the writes in the earlier backup "
+                + earlier.baseName() + ". To use that backup, select it by name";
     }
 }

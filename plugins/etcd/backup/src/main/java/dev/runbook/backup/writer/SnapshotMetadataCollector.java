@@ -73,19 +73,21 @@ final class SnapshotMetadataCollector implements AutoCloseable {
                 : tryQueryMember(source, member -> member.computeHashAt(revision))
                         .filter(hash -> hash.hashRevision() == revision)
                         .map(hash -> new BackupManifest.HashKv(hash.hash(), hash.compactRevision()));
+        var listed = members.stream()
+                .map(each -> new BackupManifest.Member(each.id(), each.name(), each.peerUrls()))
+                .toList();
         return new BackupManifest.Snapshot(
                 source.host(),
                 status.version(),
                 status.clusterId(),
-                members.stream()
-                        .map(each -> new BackupManifest.Member(each.id(), each.name(), each.peerUrls()))
-                        .toList(),
+                listed,
                 revision,
                 hashKv,
                 tryQueryMember(source, member -> member.countObjects(revision)).orElseGet(TreeMap::new),
                 Optional.of(tryQueryMember(source, member -> member.sampleWrites(revision, List.of()))
                         .orElse(List.of())),
                 earlier.map(backups -> backups.compareWithMember(
+                        listed,
                         other -> tryQueryMember(source, member -> MemberComparison.readFingerprint(member, other))
                                 .orElseGet(() -> DataFingerprint.ofRevision(status.clusterId(), revision)))));
     }

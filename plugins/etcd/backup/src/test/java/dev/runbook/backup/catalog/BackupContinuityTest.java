@@ -14,6 +14,7 @@ import dev.runbook.controlplane.client.JetcdMemberDialer;
 import dev.runbook.controlplane.model.BackupTarget;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.etcd.client.LocalEtcd;
+import dev.runbook.etcd.copies.DataFingerprint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,6 +126,36 @@ class BackupContinuityTest {
                 .singleElement()
                 .asString()
                 .contains(good);
+        var notes = new ArrayList<String>();
+        var _ = BackupFinder.listRestorableBackups(store, Optional.empty(), Instant.now(), notes::add);
+        assertThat(notes).singleElement().asString().contains(good);
+    }
+
+    @Test
+    void keepsLostBackupIfOnlyItsOldestWriteRemains() throws Exception {
+        var first = startEmpty();
+        put(first, "abcdefgh", "old");
+        var good = backUp(first).backup();
+        var rolledBack = startEmpty();
+        put(rolledBack, "a", "old");
+        put(rolledBack, "zzzzzzzzz", "new");
+        rolledBack.etcdctl("compact", "11");
+        assertThat(List.of(backUp(rolledBack).backup(), good)).isEqualTo(prune());
+    }
+
+    @Test
+    void tellsUnrelatedClusterFromRestore() throws Exception {
+        var first = startEmpty();
+        put(first, "a", "old");
+        var manifest = backUp(first);
+        var continuity = new BackupContinuity(BackupCatalog.read(store, Optional.empty(), Instant.now())
+                .clusters()
+                .getFirst()
+                .backups());
+        var bumped = DataFingerprint.ofRevision("other", 2 * DataFingerprint.RESTORE_BUMP);
+        assertThat(continuity.compareWithMember(((BackupManifest.Snapshot) manifest.content()).members(), _ -> bumped))
+                .isEmpty();
+        assertThat(continuity.compareWithMember(List.of(), _ -> bumped)).containsExactly(manifest.backup());
     }
 
     @Test

@@ -31,10 +31,12 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Resolves a point in time to a snapshot and the log entries that follow it. Changes nothing on the hosts. */
 public final class ReplayFactCollector {
@@ -133,7 +135,8 @@ public final class ReplayFactCollector {
                                     + " snapshot")
                     .asWarning());
         }
-        if (target instanceof RecoveryTarget.Latest && findLeader(window).isPresent()) {
+        if (target instanceof RecoveryTarget.Latest
+                && streamServingHosts(window).findAny().isPresent()) {
             problems.add(Problem.onCommandLine(
                     ReplayFacts.SERVING_CODE,
                     "the cluster still has a leader, so `latest` lacks every write that the cluster acknowledges after revision "
@@ -233,18 +236,19 @@ public final class ReplayFactCollector {
         }
     }
 
-    private Optional<HostFacts> findLeader(ReplayWindow window) {
+    /** Returns the hosts whose member knows a leader. They accept writes even if that leader cannot be queried. */
+    private Stream<HostFacts> streamServingHosts(ReplayWindow window) {
         var clusterId = new ClusterId(window.source().clusterId()).toString();
         return cluster.hosts().values().stream()
-                .filter(host -> host.isLeader()
-                        && host.memberStatus().orElseThrow().clusterId().equals(clusterId))
-                .findFirst();
+                .filter(host -> host.findMemberStatusIfLeaderKnown()
+                        .filter(status -> status.clusterId().equals(clusterId))
+                        .isPresent());
     }
 
     /** Compares the prediction with the leader at the target or, if the target is compacted, at the present. */
     private void compareWithCluster(ReplayWindow window, long target, KeyspaceDigest atTarget)
             throws InvalidSnapshotException {
-        var leader = findLeader(window);
+        var leader = streamServingHosts(window).max(Comparator.comparing(HostFacts::isLeader));
         if (leader.isEmpty() || window.source().copy().isPresent()) {
             return;
         }

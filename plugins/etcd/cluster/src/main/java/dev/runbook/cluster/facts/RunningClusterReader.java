@@ -10,6 +10,7 @@ import dev.runbook.controlplane.facts.MemberDataOnDisk;
 import dev.runbook.controlplane.facts.MemberDataOnDisk.DataCopy;
 import dev.runbook.controlplane.facts.MemberDataOnDisk.RecoverableData;
 import dev.runbook.etcd.copies.DataFingerprint;
+import dev.runbook.runtime.facts.CachingHostQueryClient;
 import dev.runbook.transport.NodeSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -91,6 +92,40 @@ public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
             }
         }
         return result;
+    }
+
+    /**
+     * Adds the copies next to the data directories of serving members, if the cluster seems to have started anew without
+     * them: a copy has come further than the cluster, and has no write in common with it.
+     */
+    public ClusterFacts addCopiesAheadOfCluster() {
+        var result = facts;
+        for (var host : listServingHosts()) {
+            if (host.surviving().isEmpty() && host.member().isPresent()) {
+                var ahead = findCopiesAhead(host);
+                result = ahead.isEmpty() ? result : result.withHost(host.withMemberDataOnDisk(ahead));
+            }
+        }
+        return result;
+    }
+
+    private List<MemberDataOnDisk> findCopiesAhead(HostFacts host) {
+        var member = host.member().orElseThrow();
+        try {
+            return new DataCopyFinder(new CachingHostQueryClient(fleet.node(host.host())), member)
+                    .findCopiesOfOperator().stream()
+                            .map(copy ->
+                                    new DataCopy(addCluster(copy.data()), copy.modified(), false, Optional.empty()))
+                            .filter(copy -> copy.data().cluster().stream()
+                                    .anyMatch(
+                                            running -> copy.data().fingerprint().isAheadOf(running)
+                                                    && !running.sharesWriteWith(
+                                                            copy.data().fingerprint())))
+                            .collect(Collectors.toList());
+        } catch (NodeUnreachableException e) {
+            return List.of(
+                    new MemberDataOnDisk.UnrecoverableData(member.data().path(), String.valueOf(e.getMessage())));
+        }
     }
 
     private RecoverableData addCluster(RecoverableData data) {

@@ -105,9 +105,12 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
                         new DataFingerprint(
                                 after.clusterId(), after.revision(), after.revision(), log, hash, Optional.empty()));
             } catch (NodeUnreachableException | MemberUnreachableException e) {
-                if (String.valueOf(e.getMessage()).contains("compacted")
-                        && statuses.values().stream()
-                                .anyMatch(low -> lacksRevisions(low, before.revision(), leaderIndex))) {
+                // In the last attempt, a member is compared only if it stands still, so its status has no skew.
+                boolean isCompacted = String.valueOf(e.getMessage()).contains("compacted");
+                if (statuses.values().stream()
+                        .anyMatch(low -> (isCompacted
+                                        && lacksRevisions(low, before.revision() - STATUS_SKEW, leaderIndex))
+                                || (readsKeys && lacksRevisions(low, before.revision(), before.raftAppliedIndex())))) {
                     beyond.add(name);
                 } else {
                     failures.add(name + ": " + e.getMessage());
@@ -124,8 +127,8 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
     }
 
     /** Each revision takes a log entry, so a member that only lags is at least as far behind in the log as in revisions. */
-    private static boolean lacksRevisions(EtcdMemberClient.MemberStatusReport member, long revision, long leaderIndex) {
-        return revision - member.revision() - STATUS_SKEW > Math.max(0, leaderIndex - member.raftAppliedIndex());
+    private static boolean lacksRevisions(EtcdMemberClient.MemberStatusReport member, long revision, long index) {
+        return revision - member.revision() > Math.max(0, index - member.raftAppliedIndex());
     }
 
     private static KvHash hashAt(EtcdMemberClient member, long revision) throws MemberUnreachableException {

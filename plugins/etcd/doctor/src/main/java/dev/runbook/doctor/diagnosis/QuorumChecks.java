@@ -384,9 +384,10 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
     /** Reports members that may lack the writes of a stopped member or of the backup, as after a start without data. */
     private Optional<Cause> checkLackingWrites() {
         var conflict = DataConflict.find(cluster.facts(), cluster.hasQuorum());
+        // Without a conflict, a backup from other addresses yields only a warning. The cluster may have been rebuilt.
         var backup = cluster.evidence()
                 .backup()
-                .filter(found -> found.isOf(cluster.facts()))
+                .filter(found -> conflict.isEmpty() || found.isOf(cluster.facts()))
                 .filter(found -> cluster.hasQuorum() ? found.isMissingFromCluster() : conflict.isPresent())
                 // The missing data may be on an unmounted disk or in another directory, which is reported instead.
                 .filter(_ -> cluster.etcdHosts().stream()
@@ -399,7 +400,8 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
             steps.addAll(buildConflictSteps(found));
         });
         boolean isCertain = conflict.isPresent()
-                || backup.filter(LatestBackup::isCertainlyMissing).isPresent();
+                || backup.filter(found -> found.isOf(cluster.facts()) && found.isCertainlyMissing())
+                        .isPresent();
         backup.ifPresent(found -> {
             evidence.add(found.describe());
             boolean isFirst = conflict.map(other -> found.toSource().isNewerThan(other.directory()))

@@ -98,8 +98,9 @@ public record EvidenceCollector(
             return host;
         }));
         reached.keySet().removeAll(failures.keySet());
+        var withData = new RunningClusterReader(nodes, new ClusterFacts(reached, groups)).addDataOutsideCluster();
         var complete = CertificateFileCollector.addCertificatesToFacts(
-                new RunningClusterReader(nodes, new ClusterFacts(reached, groups)).addDataOutsideCluster(), nodes);
+                new RunningClusterReader(nodes, withData).addCopiesAheadOfCluster(), nodes);
         return new Evidence(
                 clock.instant(),
                 addresses,
