@@ -308,10 +308,6 @@ public final class Diagnoser {
         return names;
     }
 
-    private int countApiServers() {
-        return listCheckedApiServers().size();
-    }
-
     private long countReadyApiServers() {
         var ready = listCheckedApiServers().stream()
                 .filter(name -> !cluster.listHostsWithoutApi().contains(name));
@@ -334,7 +330,7 @@ public final class Diagnoser {
         }
         if (!cluster.alarms().isEmpty()
                 || services.describeOutage().isPresent()
-                || (countApiServers() > 0 && countReadyApiServers() == 0 && !hasUncheckedApiServer())) {
+                || (!listCheckedApiServers().isEmpty() && countReadyApiServers() == 0 && !hasUncheckedApiServer())) {
             return Diagnosis.ClusterStatus.OUTAGE;
         }
         if (causes.stream().anyMatch(Cause::isError)) {
@@ -358,8 +354,9 @@ public final class Diagnoser {
                 ? cluster.countVoters()
                 : cluster.members().size();
         var counts = "Members with a leader: " + cluster.healthyHosts().size() + " of " + members + ".";
-        if (countApiServers() > 0) {
-            counts += " API servers ready: " + countReadyApiServers() + " of " + countApiServers() + ".";
+        int servers = listCheckedApiServers().size();
+        if (servers > 0) {
+            counts += " API servers ready: " + countReadyApiServers() + " of " + servers + ".";
         }
         if (status != Diagnosis.ClusterStatus.OUTAGE) {
             counts += services.describeSkippedChecks().map(text -> " " + text).orElse("");

@@ -51,8 +51,8 @@ public record NextStep(String description, List<String> commands, String cost, L
     }
 
     /** Creates a step whose command only shows more information. */
-    static NextStep createInspectionStep(String description, String command) {
-        return new NextStep(description, List.of(command), "none, the command changes nothing");
+    static NextStep createInspectionStep(String description, String... commands) {
+        return new NextStep(description, List.of(commands), "none, the command changes nothing");
     }
 
     static NextStep createManualStep(String description) {

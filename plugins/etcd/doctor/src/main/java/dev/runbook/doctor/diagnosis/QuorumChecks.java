@@ -524,14 +524,13 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                                         .stream())
                         .toList(),
                 NextStep.createInspectionStep(
-                                "Do not restart or restore etcd yet. Check the load of the hosts and of this machine,"
-                                        + " and run doctor again. If the load is normal, read the logs of etcd.",
-                                "")
-                        .withCommands(hosts.stream()
+                        "Do not restart or restore etcd yet. Check the load of the hosts and of this machine,"
+                                + " and run doctor again. If the load is normal, read the logs of etcd.",
+                        hosts.stream()
                                 .flatMap(host -> Stream.of(
                                         commands.formatAsLoginUser(host.host(), "cat", "/proc/loadavg"),
                                         commands.formatShowLog(host, ControlPlaneComponent.ETCD)))
-                                .toList())));
+                                .toArray(String[]::new))));
     }
 
     /** Reports that the cluster has no leader although no other check has found a reason. */
@@ -554,10 +553,9 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                                 .stream())
                         .toList(),
                 NextStep.createInspectionStep(
-                                "If the members have just started, wait for the election. Otherwise, read their logs.",
-                                "")
-                        .withCommands(hosts.stream()
+                        "If the members have just started, wait for the election. Otherwise, read their logs.",
+                        hosts.stream()
                                 .map(host -> commands.formatShowLog(host, ControlPlaneComponent.ETCD))
-                                .toList()));
+                                .toArray(String[]::new)));
     }
 }

@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -76,27 +75,23 @@ public record EvidenceCollector(
                 nodes, facts, (name, e) -> failures.put(name, describeLostHost(name, e)))::collect);
         var hosts = new ConcurrentHashMap<String, HostEvidence>();
         var storage = new ConcurrentHashMap<String, MemberStorage>();
-        var reached = new LinkedHashMap<>(NodeSet.runInParallel(facts.hosts().keySet(), name -> {
+        var reached = new LinkedHashMap<>(facts.hosts());
+        reached.keySet().removeAll(failures.keySet());
+        var _ = NodeSet.runInParallel(reached.keySet(), name -> {
             var host = facts.of(name);
-            if (failures.containsKey(name)) {
-                return host;
-            }
             try {
-                hosts.put(name, new HostEvidenceCollector(nodes, host, clock).collect(peerUrls, localRuns, services));
+                var found = new HostEvidenceCollector(nodes, host, clock).collect(peerUrls, localRuns, services);
+                hosts.put(name, found);
                 if (host.member().isPresent()) {
-                    storage.put(
-                            name,
-                            new MemberStorageCollector(
-                                            nodes, facts, host, host.member().get())
-                                    .collect(Objects.requireNonNull(hosts.get(name))
-                                            .fileSystems()));
+                    var collector = new MemberStorageCollector(
+                            nodes, facts, host, host.member().get());
+                    storage.put(name, collector.collect(found.fileSystems()));
                 }
             } catch (NodeUnreachableException e) {
                 failures.put(name, describeLostHost(name, e));
-                return host;
             }
-            return host;
-        }));
+            return name;
+        });
         reached.keySet().removeAll(failures.keySet());
         var withData = new RunningClusterReader(nodes, new ClusterFacts(reached, groups)).addDataOutsideCluster();
         var complete = CertificateFileCollector.addCertificatesToFacts(
