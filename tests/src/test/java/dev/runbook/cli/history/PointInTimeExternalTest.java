@@ -64,6 +64,23 @@ class PointInTimeExternalTest {
         var serving = shell.runRejected(
                 "runbook apply restore HOSTS -e snapshot=store -e until=latest", "cluster-accepts-writes");
         assertThat(serving.toString()).contains("stop etcd on every member", "-e until=" + beforeDeletion);
+        // The followers accept writes even if the leader cannot be queried. Rule 0 would deliver local packets first.
+        var leader = fleet.nodes().stream()
+                .filter(node -> fleet.runEtcdctl(node, "endpoint", "status")
+                        .stdout()
+                        .split(", ", -1)[4]
+                        .equals("true"))
+                .findFirst()
+                .orElseThrow();
+        leader.exec("ip rule add priority 10 lookup local && ip rule del priority 0"
+                        + " && ip rule add priority 5 ipproto 6 dport 2379 prohibit")
+                .requireSuccess("block the client port");
+        try {
+            shell.runRejected("runbook plan restore HOSTS -e snapshot=store -e until=latest", "cluster-accepts-writes");
+        } finally {
+            leader.exec("ip rule del priority 5 && ip rule add priority 0 lookup local && ip rule del priority 10")
+                    .requireSuccess("open the client port");
+        }
         fleet.runEtcdctl(first, "del", "--prefix", "point/").requireSuccess("delete the keys");
 
         first.exec("rm -f /run/acknowledged; (" + WRITER
