@@ -67,6 +67,7 @@
     <assertj.version>3.27.7</assertj.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <archunit.version>1.5.0</archunit.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <kubernetes-client.version>27.0.0</kubernetes-client.version>
     <fabric8.version>8.0.0</fabric8.version>
@@ -279,6 +280,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>${japicmp.version}</version>
       </dependency>
       <dependency>
         <groupId>commons-io</groupId>

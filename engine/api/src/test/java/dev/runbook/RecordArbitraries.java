@@ -6,8 +6,7 @@ import dev.runbook.api.action.RevertAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.SensitiveString;
-import dev.runbook.api.model.StoredNames;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.api.step.Plugin;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -90,10 +90,18 @@ public final class RecordArbitraries {
         if (!type.isInterface() || type.isSealed()) {
             return Stream.of(type);
         }
-        return Catalog.installed().plugins().stream()
-                .flatMap(plugin -> plugin.storedTypes().stream())
-                .<Class<?>>flatMap(listed -> StoredNames.listImplementations(listed).stream())
+        return ServiceLoader.load(Plugin.class).stream()
+                .flatMap(plugin -> plugin.get().storedTypes().stream())
+                .flatMap(RecordArbitraries::streamRecords)
                 .filter(type::isAssignableFrom);
+    }
+
+    private static Stream<Class<?>> streamRecords(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses())
+                        .flatMap(RecordArbitraries::streamRecords)
+                        .distinct()
+                : Stream.<Class<?>>of(type).filter(Class::isRecord);
     }
 
     private static Arbitrary<?> arbitraryRecord(Class<?> type) {

@@ -1,6 +1,5 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.cli.inventory.CliHostConnector;
@@ -10,6 +9,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.step.FollowUpTasks;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.recovery.FailedLogReplay;
 import dev.runbook.reports.RunProgressFormatter;

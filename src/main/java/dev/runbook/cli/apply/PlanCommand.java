@@ -1,6 +1,5 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.doctor.RefusedRunDiagnosis;
@@ -19,6 +18,7 @@ import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.ReportFile;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.PrerequisiteRunbook;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.reports.html.PlanReportPage;

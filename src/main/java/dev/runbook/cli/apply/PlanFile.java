@@ -1,6 +1,6 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.inventory.source.TextFile;
 import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.planfile.SavedPlan;

@@ -1,12 +1,12 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.api.model.ByteSizeFormatter;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.inventory.FactGatheringProgress;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ProgressTicker;
 import dev.runbook.cli.terminal.ReportCollector;
+import dev.runbook.formats.text.ByteSizeFormatter;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.reports.json.CliJsonOutput;
 import dev.runbook.runner.PlanListener;
 import dev.runbook.runner.PlanResult;

@@ -1,10 +1,10 @@
 package dev.runbook.cli.authoring;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.StepType;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.reports.StepDocGenerator;
 import dev.runbook.reports.json.JsonOutputMapper;
 import dev.runbook.runner.UsageException;

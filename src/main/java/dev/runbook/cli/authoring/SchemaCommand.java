@@ -1,7 +1,7 @@
 package dev.runbook.cli.authoring;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.schema.JsonSchemas;
 import java.util.Locale;
 import java.util.concurrent.Callable;

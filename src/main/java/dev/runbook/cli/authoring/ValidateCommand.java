@@ -1,12 +1,12 @@
 package dev.runbook.cli.authoring;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.catalog.Catalog;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.language.RunbookLoader.ValidationResult;
 import dev.runbook.language.lint.Linter;
 import dev.runbook.reports.LintRuleDocGenerator;

@@ -1,6 +1,5 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.backup.catalog.Backup;
 import dev.runbook.backup.catalog.BackupCatalog;
 import dev.runbook.backup.catalog.BackupCopier;
@@ -9,6 +8,7 @@ import dev.runbook.backup.catalog.DownloadProgressReporter;
 import dev.runbook.backup.store.BackupStore;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.text.ByteSizeFormatter;
 import dev.runbook.reporting.json.BackupJsonOutput;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.catalog.BackupPart;
 import dev.runbook.cli.snapshot.DisplayFormatter;
+import dev.runbook.formats.text.ByteSizeFormatter;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.backup.catalog.BackupCatalog;
 import dev.runbook.backup.catalog.BackupLocation;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.formats.text.ByteSizeFormatter;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,7 +1,5 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.api.model.ByteSizeFormatter;
-import dev.runbook.api.step.Durations;
 import dev.runbook.backup.BackupCheckResult;
 import dev.runbook.backup.BackupCheckResult.CheckLevel;
 import dev.runbook.backup.catalog.Backup;
@@ -13,6 +11,8 @@ import dev.runbook.backup.metrics.ClusterBackupStatus;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.formats.text.ByteSizeFormatter;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.reporting.json.BackupJsonOutput;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;

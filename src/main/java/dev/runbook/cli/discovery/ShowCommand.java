@@ -1,6 +1,5 @@
 package dev.runbook.cli.discovery;
 
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.cli.options.InventoryOptions;
@@ -8,6 +7,7 @@ import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.formats.ssh.SshArguments;
 import dev.runbook.formats.ssh.SshConfigFile;
 import dev.runbook.formats.yaml.YamlValue.Scalar;

@@ -1,6 +1,5 @@
 package dev.runbook.cli.doctor;
 
-import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cluster.health.HealthIndicator;
 import dev.runbook.cluster.health.MemberHealth;
@@ -8,6 +7,7 @@ import dev.runbook.controlplane.facts.CertificateFile;
 import dev.runbook.doctor.diagnosis.Cause;
 import dev.runbook.doctor.diagnosis.Diagnosis;
 import dev.runbook.doctor.diagnosis.HostSummary;
+import dev.runbook.formats.text.ByteSizeFormatter;
 import dev.runbook.formats.text.OutputStyle;
 import java.time.Duration;
 import java.time.Instant;

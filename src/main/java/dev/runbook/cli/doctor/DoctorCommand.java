@@ -1,6 +1,5 @@
 package dev.runbook.cli.doctor;
 
-import dev.runbook.api.step.Durations;
 import dev.runbook.backup.catalog.BackupFinder;
 import dev.runbook.backup.catalog.BackupLocation;
 import dev.runbook.cli.inventory.BackupStoreConnector;
@@ -22,6 +21,7 @@ import dev.runbook.doctor.diagnosis.Diagnoser;
 import dev.runbook.doctor.diagnosis.Diagnosis;
 import dev.runbook.doctor.evidence.Evidence;
 import dev.runbook.formats.crypto.AgeDecryptionKeys;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.reporting.DiagnosisMetrics;
 import dev.runbook.reporting.HealthReportPage;

@@ -1,6 +1,5 @@
 package dev.runbook.cli.doctor;
 
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.inventory.ClusterSession;
@@ -19,6 +18,7 @@ import dev.runbook.doctor.evidence.Evidence;
 import dev.runbook.doctor.evidence.EvidenceCollector;
 import dev.runbook.doctor.evidence.LocalRunRecords;
 import dev.runbook.doctor.evidence.ServiceEvidence;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.inventory.source.SudoPasswordAvailability;
 import dev.runbook.runner.LockOwnerName;
 import dev.runbook.runner.ProgressTracker;

@@ -2,7 +2,6 @@ package dev.runbook.cli.history;
 
 import com.google.common.net.HostAndPort;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.step.Durations;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.ConfirmOptions;
 import dev.runbook.cli.terminal.ExitCode;
@@ -10,6 +9,7 @@ import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.model.KubeadmFiles;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.objects.undelete.ApiClient;
 import dev.runbook.objects.undelete.Kubeconfig;
 import dev.runbook.objects.undelete.ObjectResult;

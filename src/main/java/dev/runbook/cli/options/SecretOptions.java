@@ -1,7 +1,7 @@
 package dev.runbook.cli.options;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.language.RunbookLoader;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.runbook.cli.prove;
 
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.language.InputDeclaration;
 import dev.runbook.language.RunbookLoadRequest;

@@ -1,6 +1,5 @@
 package dev.runbook.cli.prove;
 
-import dev.runbook.api.step.Durations;
 import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.apply.PlanningProgressPrinter;
 import dev.runbook.cli.inventory.BackupStoreConnector;
@@ -13,6 +12,7 @@ import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.TemporaryDirectory;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.reports.SimulationResultFormatter;
 import dev.runbook.reports.json.JsonOutputMapper;

@@ -1,7 +1,7 @@
 package dev.runbook.cli.prove;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.RawStepParameter.AbsentValue;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoader;
 import dev.runbook.language.Step;

@@ -1,13 +1,13 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.RunManagementOptions;
 import dev.runbook.cli.options.RunSelectionOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.runner.Engine;
 import dev.runbook.runner.PreviousRun;
 import dev.runbook.runner.RecoveryRequest;

@@ -1,6 +1,5 @@
 package dev.runbook.cli.runs;
 
-import dev.runbook.api.step.Durations;
 import dev.runbook.cli.apply.DecryptedFileCleaner;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.InventoryOverrideOptions;
@@ -8,6 +7,7 @@ import dev.runbook.cli.options.RunManagementOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.runner.CleanupPlan;
 import dev.runbook.runner.Engine;
 import dev.runbook.runner.UsageException;

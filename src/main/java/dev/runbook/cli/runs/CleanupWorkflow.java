@@ -1,8 +1,8 @@
 package dev.runbook.cli.runs;
 
-import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.text.ByteSizeFormatter;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.reports.RunHistoryFormatter;
 import dev.runbook.reports.json.RunJsonOutput;

@@ -1,10 +1,10 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
 import dev.runbook.cli.options.SecretOptions;
 import dev.runbook.cli.options.UnknownOutcomeOptions;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.runner.PreviousRun;
 import dev.runbook.runner.RecoveryRequest;
 import dev.runbook.runner.UsageException;

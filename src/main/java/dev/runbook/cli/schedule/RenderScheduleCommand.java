@@ -1,6 +1,5 @@
 package dev.runbook.cli.schedule;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.backup.schedule.CronJobManifestRenderer;
 import dev.runbook.backup.schedule.CrontabRenderer;
 import dev.runbook.backup.schedule.InvalidScheduleException;
@@ -11,6 +10,7 @@ import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.options.SkipUnreachableOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.PrerequisiteRunbook;
 import dev.runbook.language.RunbookLoadResult;
 import dev.runbook.language.RunbookLoader;

@@ -1,7 +1,5 @@
 package dev.runbook.cli.snapshot;
 
-import dev.runbook.api.model.ByteSizeFormatter;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -9,6 +7,8 @@ import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.store.MvccKeyValue;
+import dev.runbook.formats.text.ByteSizeFormatter;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.reporting.json.SnapshotJsonOutput;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;

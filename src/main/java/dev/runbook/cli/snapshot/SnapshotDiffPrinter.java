@@ -1,7 +1,5 @@
 package dev.runbook.cli.snapshot;
 
-import dev.runbook.api.model.CountFormatter;
-import dev.runbook.api.step.Durations;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.KeyChange;
@@ -11,6 +9,8 @@ import dev.runbook.etcd.objects.SnapshotAgeEstimator;
 import dev.runbook.etcd.postrestore.RestoreSideEffect;
 import dev.runbook.etcd.postrestore.RestoreSideEffectFinder;
 import dev.runbook.etcd.snapshot.KeyspaceView;
+import dev.runbook.formats.text.CountFormatter;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.reporting.json.SnapshotDiffJsonOutput;
 import java.time.Duration;
 import java.time.Instant;

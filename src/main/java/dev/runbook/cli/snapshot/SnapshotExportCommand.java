@@ -2,12 +2,12 @@ package dev.runbook.cli.snapshot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.store.MvccKeyValue;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.runner.UsageException;
 import java.io.BufferedWriter;
 import java.io.IOException;

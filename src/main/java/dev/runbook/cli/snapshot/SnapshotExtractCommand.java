@@ -2,7 +2,6 @@ package dev.runbook.cli.snapshot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -12,6 +11,7 @@ import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.objects.TransientObjectFilter;
 import dev.runbook.etcd.store.MvccKeyValue;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.net.URLEncoder;

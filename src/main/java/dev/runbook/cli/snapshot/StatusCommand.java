@@ -1,6 +1,5 @@
 package dev.runbook.cli.snapshot;
 
-import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
@@ -10,6 +9,7 @@ import dev.runbook.etcd.bbolt.SnapshotChecksumResult;
 import dev.runbook.etcd.identity.Member;
 import dev.runbook.etcd.snapshot.ExpectedHashKv;
 import dev.runbook.etcd.snapshot.SnapshotSummary;
+import dev.runbook.formats.text.ByteSizeFormatter;
 import dev.runbook.reporting.json.SnapshotJsonOutput;
 import dev.runbook.reports.json.JsonOutputRecord;
 import dev.runbook.runner.UsageException;

@@ -1,9 +1,9 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.options.ReportOptions;
 import dev.runbook.cli.options.RunbookOptions;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.reports.CliCommandResults;
 import dev.runbook.reports.FailureFormatter;

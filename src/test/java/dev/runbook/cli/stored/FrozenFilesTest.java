@@ -2,7 +2,6 @@ package dev.runbook.cli.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.backup.StreamDigest;
 import dev.runbook.backup.catalog.BackupFetcher;
 import dev.runbook.backup.catalog.BackupFinder;
@@ -10,6 +9,7 @@ import dev.runbook.backup.catalog.BackupLocation.BackupSelector;
 import dev.runbook.backup.catalog.BackupVerifier;
 import dev.runbook.backup.store.directory.FileSystemBackupStore;
 import dev.runbook.cluster.factsfile.FactsFile;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.crypto.AgeDecryptionKeys;
 import dev.runbook.formats.crypto.AllowedSigners;
 import dev.runbook.reports.RunHistoryFormatter;

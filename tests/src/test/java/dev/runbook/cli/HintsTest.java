@@ -2,10 +2,10 @@ package dev.runbook.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SourceTexts;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.schema.JsonSchemas;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package dev.runbook.inventory;
 
-import dev.runbook.api.model.HostConnectionConfig;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
-import dev.runbook.api.model.HostConnectionConfig.SshConnection.SshClientType;
+import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
-import dev.runbook.api.model.ShellArgumentSplitter;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.formats.ssh.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.formats.ssh.HostConnectionConfig.SshConnection.SshClientType;
 import dev.runbook.formats.ssh.SshArguments;
 import dev.runbook.formats.ssh.SshArguments.JumpHost;
 import dev.runbook.formats.ssh.SshDestination;
@@ -325,7 +325,7 @@ record AnsibleConnectionParser(InvocationEnvironment environment, SudoPasswordAv
     private static List<String> readSudoFlags(ConnectionVars vars) {
         var configured = vars.find("ansible_become_flags", "ansible_sudo_flags");
         List<String> retained = new ArrayList<>();
-        for (var words = ShellArgumentSplitter.splitCommandLine(
+        for (var words = CommandText.splitCommandLine(
                                 configured.map(Scalar::text).orElse(""))
                         .iterator();
                 words.hasNext(); ) {

@@ -1,7 +1,7 @@
 package dev.runbook.inventory;
 
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.Problem;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import java.util.List;
 
 /** The result of reading a host's connection variables. Errors are reported only if the host is used. */

@@ -1,7 +1,7 @@
 package dev.runbook.inventory;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.jinja.YamlScalars;
@@ -119,7 +119,7 @@ final class InventoryDecryptor {
             case Scalar scalar -> {
                 var placeholder = new Scalar(
                         file.position(),
-                        Secrets.MASK,
+                        SecretMasker.MASK,
                         file.style(),
                         ScalarKind.OPAQUE,
                         Optional.of(ENCRYPTED_FILE_TAG),

@@ -1,7 +1,7 @@
 package dev.runbook.inventory;
 
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.formats.jinja.JinjaException;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.formats.yaml.YamlValue;
 import java.util.Collections;
 import java.util.LinkedHashMap;

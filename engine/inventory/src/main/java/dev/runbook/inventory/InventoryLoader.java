@@ -1,9 +1,9 @@
 package dev.runbook.inventory;
 
 import dev.runbook.api.model.ConfigurationConventions;
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.Problem;
 import dev.runbook.formats.jinja.JinjaException;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.formats.ssh.SshArguments;
 import dev.runbook.formats.yaml.LineIndexedText;
 import dev.runbook.formats.yaml.YamlDialect;

@@ -2,11 +2,11 @@ package dev.runbook.inventory;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
-import dev.runbook.api.model.Secrets;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.jinja.JinjaTemplate;
 import dev.runbook.formats.jinja.Values;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.formats.yaml.YamlDocument;
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,13 +2,13 @@ package dev.runbook.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.model.HostConnectionConfig;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.formats.crypto.AgeDecryptionKeys;
 import dev.runbook.formats.crypto.AgeRecipients;
 import dev.runbook.formats.crypto.EncodingStreams;
+import dev.runbook.formats.ssh.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.inventory.sops.AgeIdentities;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.inventory.source.SudoPasswordAvailability;

@@ -2,9 +2,9 @@ package dev.runbook.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.inventory.source.SudoPasswordAvailability;
 import java.io.IOException;

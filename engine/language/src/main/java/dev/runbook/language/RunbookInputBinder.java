@@ -1,9 +1,9 @@
 package dev.runbook.language;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.formats.yaml.YamlDialect;
 import dev.runbook.formats.yaml.YamlDocument;

@@ -1,10 +1,10 @@
 package dev.runbook.language;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
 import dev.runbook.api.model.SourcePosition;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.formats.catalog.Catalog;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.inventory.ConnectionSettingsResult;
 import dev.runbook.inventory.Inventory;

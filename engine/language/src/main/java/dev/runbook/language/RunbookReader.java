@@ -1,7 +1,7 @@
 package dev.runbook.language;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.Inventory;
 import dev.runbook.inventory.pattern.HostPattern;

@@ -1,11 +1,11 @@
 package dev.runbook.language;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepType;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.jinja.JinjaType;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.formats.yaml.YamlValue;

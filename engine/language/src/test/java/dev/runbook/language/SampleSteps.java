@@ -1,13 +1,13 @@
 package dev.runbook.language;
 
 import dev.runbook.api.model.SensitiveString;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.formats.catalog.Catalog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,6 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.CommandText;
-import dev.runbook.api.model.ShellArgumentSplitter;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.formats.jinja.DeferredValues;
 import dev.runbook.formats.jinja.JinjaException;
@@ -164,9 +163,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         }
         var line = words.isPresent() ? "" : arguments.takeText("cmd");
         var shell = arguments.takeText("executable", "/bin/sh");
-        var argv = usesShell
-                ? List.of(shell, "-c", line)
-                : words.orElseGet(() -> ShellArgumentSplitter.splitCommandLine(line));
+        var argv = usesShell ? List.of(shell, "-c", line) : words.orElseGet(() -> CommandText.splitCommandLine(line));
         boolean declaresNoChange = TaskEvaluator.isLiterallyFalse(scope.task.find("changed_when"));
         // The line says nothing about what another interpreter does.
         boolean isShellLine = usesShell && shell.matches("(/usr)?/bin/(ba|da)?sh");

@@ -1,8 +1,8 @@
 package dev.runbook.playbooks;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.yaml.YamlDialect;
 import dev.runbook.formats.yaml.YamlDocument;

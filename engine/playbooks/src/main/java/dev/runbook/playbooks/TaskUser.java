@@ -1,9 +1,9 @@
 package dev.runbook.playbooks;
 
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.formats.jinja.JinjaValue;
 import dev.runbook.formats.jinja.Values;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.inventory.InventoryHost;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package dev.runbook.reports;
 
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package dev.runbook.reports;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Probe;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.runtime.journal.RunEvent;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.runbook.reports;
 
-import dev.runbook.api.model.CountFormatter;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.simulator.prove.SimulationResults;
 import java.util.ArrayList;

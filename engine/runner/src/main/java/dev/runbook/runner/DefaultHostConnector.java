@@ -1,8 +1,8 @@
 package dev.runbook.runner;
 
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.SensitiveString;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;

@@ -1,8 +1,8 @@
 package dev.runbook.runner;
 
-import dev.runbook.api.model.Secrets;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.formats.catalog.Catalog;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runtime.execute.RunCancellationSignal;
 import dev.runbook.runtime.execute.RunExecutor;

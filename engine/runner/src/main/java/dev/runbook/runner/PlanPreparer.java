@@ -2,9 +2,9 @@ package dev.runbook.runner;
 
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.inventory.HostListParser;
 import dev.runbook.inventory.InventoryFingerprint;
 import dev.runbook.inventory.InventoryHost;

@@ -1,8 +1,8 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
 import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.language.PrerequisiteRunbook;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.plan.Plan;

@@ -1,8 +1,8 @@
 package dev.runbook.runner;
 
 import com.google.common.base.Throwables;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.Plugin;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.RunbookKeywords;
 import dev.runbook.language.bind.ParameterSchemaFactory;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.runbook.runner;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.Plugin;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.runtime.journal.JournalCodec;
 import dev.runbook.runtime.plan.Plan;
 import java.util.List;

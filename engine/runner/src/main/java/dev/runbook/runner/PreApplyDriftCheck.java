@@ -4,7 +4,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.RevertAction;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.runtime.execute.RevertCheck;
 import dev.runbook.runtime.execute.RunExecutor;
 import dev.runbook.runtime.execute.RunOutcome;

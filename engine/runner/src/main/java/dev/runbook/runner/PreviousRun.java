@@ -1,10 +1,9 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.model.OnlyCopyMarker;
-import dev.runbook.api.model.Secrets;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.formats.catalog.Catalog;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.reports.FollowUpCommandSuggester;
 import dev.runbook.reports.RunHistoryFormatter;
@@ -19,6 +18,7 @@ import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeSet;
+import dev.runbook.transport.OnlyCopyMarker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

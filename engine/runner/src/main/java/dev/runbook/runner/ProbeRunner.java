@@ -7,8 +7,9 @@ import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.Sha256;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.inventory.SecretResolver;
 import dev.runbook.language.ProbeDeclaration;
@@ -133,10 +134,10 @@ final class ProbeRunner {
         return probes.keySet().stream()
                 .filter(key -> !printedSecrets.getOrDefault(key, List.of()).isEmpty())
                 .filter(key -> results.collectUsedValues(key).values().stream()
-                        .anyMatch(value -> value.toString().contains(Secrets.MASK)))
+                        .anyMatch(value -> value.toString().contains(SecretMasker.MASK)))
                 .map(key -> "warning: the output of probe " + key.probe() + " on " + key.host()
                         + " contains the secret " + String.join(", ", printedSecrets.getOrDefault(key, List.of()))
-                        + ". Expressions see " + Secrets.MASK + " in its place.")
+                        + ". Expressions see " + SecretMasker.MASK + " in its place.")
                 .toList();
     }
 

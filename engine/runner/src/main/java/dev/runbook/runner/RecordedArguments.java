@@ -1,7 +1,7 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.model.SensitiveString;
-import dev.runbook.api.step.Durations;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.inventory.InventoryLoader;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoadRequest.InputArgument;

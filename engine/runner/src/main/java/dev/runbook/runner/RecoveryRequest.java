@@ -1,6 +1,6 @@
 package dev.runbook.runner;
 
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.language.RunbookLoadRequest;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.runbook.runner;
 
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runtime.execute.RevertScheduler;
 import dev.runbook.runtime.journal.RunEvent;

@@ -1,7 +1,7 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.CountFormatter;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoader;
 import dev.runbook.runtime.execute.RetainedDirectoryFinder;

@@ -1,7 +1,7 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.inventory.SecretResolver;
 import dev.runbook.language.InputDeclaration;

@@ -2,7 +2,7 @@ package dev.runbook.runner;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Sha256;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.reports.RunHistoryFormatter;
 import dev.runbook.runtime.execute.RetainedDirectoryFinder;
 import dev.runbook.runtime.execute.RevertPlanBuilder;

@@ -1,7 +1,7 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.inventory.Inventory;
 import dev.runbook.inventory.InventoryFingerprint;
 import dev.runbook.inventory.SecretResolver;

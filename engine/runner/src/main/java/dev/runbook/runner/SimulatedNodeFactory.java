@@ -1,6 +1,6 @@
 package dev.runbook.runner;
 
-import dev.runbook.api.model.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.runtime.text.MultiHostOutputLine;
 import dev.runbook.simulator.SimulatedNodeSet;

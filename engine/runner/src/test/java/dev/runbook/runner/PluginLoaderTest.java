@@ -3,8 +3,8 @@ package dev.runbook.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.Plugin;
+import dev.runbook.formats.catalog.Catalog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;

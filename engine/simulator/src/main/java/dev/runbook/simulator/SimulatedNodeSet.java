@@ -2,7 +2,7 @@ package dev.runbook.simulator;
 
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.runtime.facts.FactCollector;
 import dev.runbook.runtime.facts.FactProvider;

@@ -1,7 +1,7 @@
 package dev.runbook.testkit;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.Plugin;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.runner.HostConnector;
 import java.nio.file.Files;
 import java.nio.file.Path;

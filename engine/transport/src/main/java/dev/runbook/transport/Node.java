@@ -6,7 +6,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
-import dev.runbook.api.action.HostSideReplacement;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathAction.ExpectedPath;
 import dev.runbook.api.action.TransferAction;

@@ -15,7 +15,6 @@ import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.FilePlanner;
-import dev.runbook.api.step.LocalFileChecks;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.RawStepParameter;
@@ -176,8 +175,8 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
 
     @Override
     public List<Problem> checkLocalFiles(Parameters parameters, ControllerFileAccess files) {
-        return LocalFileChecks.checkReadable(
-                files, parameters.localSource().filter(source -> !files.isDirectory(source)), MISSING_SOURCE_HINT);
+        return files.checkReadable(
+                parameters.localSource().filter(source -> !files.isDirectory(source)), MISSING_SOURCE_HINT);
     }
 
     @Override
@@ -245,7 +244,7 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
                                     "no-such-file",
                                     "cannot copy directory " + source + ": " + e.getMessage(),
                                     "repair or remove that path")
-                            : LocalFileChecks.createMissingFileProblem(source, MISSING_SOURCE_HINT));
+                            : files.createUnreadableFileProblem(source, MISSING_SOURCE_HINT));
         }
     }
 

@@ -1,9 +1,9 @@
 package dev.runbook.system;
 
+import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
-import dev.runbook.api.model.ShellArgumentSplitter;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
@@ -81,7 +81,7 @@ final class PathSteps {
                     "`validate` must contain %s for the file to check, and any other percent sign must be written as"
                             + " %%");
         }
-        if (!ShellArgumentSplitter.splitCommandLine(command + " end").getLast().equals("end")) {
+        if (!CommandText.splitCommandLine(command + " end").getLast().equals("end")) {
             throw new IllegalArgumentException("`validate` has a quotation mark that is not closed");
         }
     }

@@ -20,7 +20,6 @@ import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.FilePlanner;
-import dev.runbook.api.step.LocalFileChecks;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.OneOrMany;
@@ -143,8 +142,7 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
     public List<Problem> checkLocalFiles(Parameters parameters, ControllerFileAccess files) {
         return parameters.remoteSrc()
                 ? List.of()
-                : LocalFileChecks.checkReadable(
-                        files, Optional.of(parameters.src().local()), MISSING_SOURCE_HINT);
+                : files.checkReadable(Optional.of(parameters.src().local()), MISSING_SOURCE_HINT);
     }
 
     @Override
@@ -186,7 +184,7 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
                         local, staged, file.size(), file.sha256(), PathAttributes.PRIVATE_FILE))
                 .map(send -> planExtraction(parameters, context, List.of(send), staged, Optional.of(send.sha256())))
                 .orElseGet(() -> StepPlan.PlanningFailure.createFailure(
-                        LocalFileChecks.createUnreadableFileProblem(context.files(), local, MISSING_SOURCE_HINT)));
+                        context.files().createUnreadableFileProblem(local, MISSING_SOURCE_HINT)));
     }
 
     private static StepPlan planExtraction(

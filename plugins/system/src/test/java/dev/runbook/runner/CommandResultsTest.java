@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.RunEvent;

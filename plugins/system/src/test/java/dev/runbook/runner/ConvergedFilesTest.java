@@ -2,7 +2,7 @@ package dev.runbook.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.model.Secrets;
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runtime.execute.RunOutcome;
@@ -124,7 +124,7 @@ class ConvergedFilesTest extends LocalShellsTestBase {
     void masksSecretsOfOmittedSteps() throws Exception {
         var result = apply(HEADER + STEPS
                 + "- command: {argv: [sh, -c, 'cat DIR/out/key.j2 DIR/key >&2; false'], read_only: true}");
-        assertThat(result.outcome().toString()).contains(Secrets.MASK).doesNotContainIgnoringCase("tiger-lily");
+        assertThat(result.outcome().toString()).contains(SecretMasker.MASK).doesNotContainIgnoringCase("tiger-lily");
     }
 
     private void runShell(String script) throws Exception {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.RunbookLoadRequest;

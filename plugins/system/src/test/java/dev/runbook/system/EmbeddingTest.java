@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
 import dev.runbook.api.step.AbstractStepType;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.Plugin;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
+import dev.runbook.formats.catalog.Catalog;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runner.CleanupPlan;

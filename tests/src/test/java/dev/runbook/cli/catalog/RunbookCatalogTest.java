@@ -2,13 +2,13 @@ package dev.runbook.cli.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.cli.Main;
 import dev.runbook.cli.apply.ApplyCommand;
 import dev.runbook.cli.apply.PlanCommand;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.Completes;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.InputDeclaration;
 import dev.runbook.language.RunbookLoader;
 import dev.runbook.runner.UsageException;

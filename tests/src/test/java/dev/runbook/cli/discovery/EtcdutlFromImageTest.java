@@ -3,7 +3,6 @@ package dev.runbook.cli.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.controlplane.action.EtcdDataAction;
@@ -13,6 +12,7 @@ import dev.runbook.controlplane.model.RestoredMemberSpec;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestClusterImages;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.local.LocalTransport;

@@ -2,11 +2,11 @@ package dev.runbook.cli.prove;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cluster.facts.ClusterFactCollector;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoadResult;
 import dev.runbook.language.RunbookLoader;

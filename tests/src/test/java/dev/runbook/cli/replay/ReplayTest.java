@@ -3,11 +3,11 @@ package dev.runbook.cli.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.controlplane.action.EtcdDataAction;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.RunbookLoadResult;
 import dev.runbook.language.RunbookLoader;
 import dev.runbook.runtime.journal.RunEvent;

@@ -2,8 +2,8 @@ package dev.runbook.cli.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.cli.options.RunbookTargetOptions;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.InputDeclaration;
 import dev.runbook.language.RunbookLoader;
 import java.io.IOException;

@@ -1,9 +1,10 @@
 package dev.runbook.api.action;
 
 import dev.runbook.api.model.PredictedHostState;
-import dev.runbook.api.model.StoredNames;
+import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +45,8 @@ public sealed interface Action
 
     /** Returns the stored name of the action type, as written in journals and JSON output. */
     default String kind() {
-        return StoredNames.of(getClass());
+        return Objects.requireNonNull(getClass().getAnnotation(StoredName.class), "the action has no @StoredName")
+                .value();
     }
 
     /** Returns how long the action may take before it is considered failed. */

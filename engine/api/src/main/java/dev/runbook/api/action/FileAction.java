@@ -1,6 +1,5 @@
 package dev.runbook.api.action;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
@@ -264,7 +263,7 @@ public sealed interface FileAction extends Action
 
         @Override
         public String describe() {
-            return "extract " + CountFormatter.format(paths.size(), "file") + " from archived directory "
+            return "extract " + paths.size() + (paths.size() == 1 ? " file" : " files") + " from archived directory "
                     + getParentDirectory(paths.getFirst()) + " into " + into;
         }
 

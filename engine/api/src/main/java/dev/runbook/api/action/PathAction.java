@@ -1,17 +1,17 @@
 package dev.runbook.api.action;
 
+import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
-import dev.runbook.api.model.ShellArgumentSplitter;
 import dev.runbook.api.model.StoredName;
-import dev.runbook.api.model.StoredNames;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -113,8 +113,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
      */
     public PathAction validatedBy(Optional<String> command) {
         return withValidator(command.filter(line -> !line.isEmpty())
-                .map(line ->
-                        new WriteOptions.Validator(ShellArgumentSplitter.splitCommandLine(line), VALIDATION_TIMEOUT)));
+                .map(line -> new WriteOptions.Validator(CommandText.splitCommandLine(line), VALIDATION_TIMEOUT)));
     }
 
     public PathAction withValidator(Optional<WriteOptions.Validator> other) {
@@ -176,7 +175,8 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
 
     @Override
     public String kind() {
-        return StoredNames.of(goal.getClass());
+        return Objects.requireNonNull(goal.getClass().getAnnotation(StoredName.class))
+                .value();
     }
 
     @Override

@@ -4,21 +4,24 @@ import java.util.function.UnaryOperator;
 
 /**
  * Masks values that look like secrets in configuration files and log lines. Everything that prints or records text from
- * a host uses this class. The values of a run's secret inputs are known exactly, and {@link Secrets} masks them.
+ * a host uses this class. The values of a run's secret inputs are known exactly, and the engine masks them.
  *
  * <p>A secret is recognized by its name, such as {@code API_TOKEN}, or by its format, such as a private key. Pass a
  * complete text where possible, because the name of a secret can be on an earlier line than its value. Masking keeps
  * all line breaks and the indentation, and is idempotent. It is a heuristic, and misses a secret with a neutral name.
  */
 public final class SecretMasker {
+    /** The text that replaces a secret in output. */
+    public static final String MASK = "********";
+
     /** The replacement for a secret in a file that must remain valid YAML, or a valid systemd unit or shell script. */
     public static final String PLAIN_MASK = "masked";
 
     private SecretMasker() {}
 
-    /** Replaces each secret with {@link Secrets#MASK}. */
+    /** Replaces each secret with {@link #MASK}. */
     public static String maskSecrets(String text) {
-        return replaceSecrets(text, _ -> Secrets.MASK);
+        return replaceSecrets(text, _ -> MASK);
     }
 
     /** Replaces each secret with the result of a function, which is called for each line of a multi-line secret. */

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * Text that may contain secret inputs. The text holds only the names of the secrets, so it can be stored in plans and
- * journals. {@link Secrets#substituteSecretValues} inserts the values when an action is sent to a host.
+ * journals. The engine inserts the values when an action is sent to a host.
  */
 public record SecretText(List<SecretTextPart> parts) {
     /**

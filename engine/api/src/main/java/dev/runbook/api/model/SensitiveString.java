@@ -47,6 +47,6 @@ public final class SensitiveString {
 
     @Override
     public String toString() {
-        return Secrets.MASK;
+        return SecretMasker.MASK;
     }
 }

@@ -1,4 +1,4 @@
-/** The records that all other packages share, such as problems, locations, actions, probes, states and facts. */
+/** The records that all other packages share, such as problems, results, secrets and the predicted states of paths. */
 @NullMarked
 package dev.runbook.api.model;
 

@@ -1,5 +1,6 @@
 package dev.runbook.api.step;
 
+import dev.runbook.api.model.Problem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,6 +54,20 @@ public interface ControllerFileAccess {
     /** Returns the source of the files that a runbook names by URL. */
     default RemoteFileResolver remote() {
         return RemoteFileResolver.NO_FETCH;
+    }
+
+    /** Returns the problem with an optional file that a step needs, if the file cannot be read. */
+    default List<Problem> checkReadable(Optional<Path> file, String hint) {
+        return file.filter(path -> read(path).isEmpty()).stream()
+                .map(path -> createUnreadableFileProblem(path, hint))
+                .toList();
+    }
+
+    /** Explains why a file could not be read. */
+    default Problem createUnreadableFileProblem(Path file, String hint) {
+        return isDirectory(file)
+                ? Problem.onCommandLine("not-a-file", file + " is a directory, but a regular file is required", hint)
+                : Problem.onCommandLine("no-such-file", file + " does not exist or cannot be read", hint);
     }
 
     /** The size of a file in bytes and its SHA-256 in hexadecimal. */

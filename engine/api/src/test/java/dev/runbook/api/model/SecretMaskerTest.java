@@ -65,7 +65,7 @@ class SecretMaskerTest {
     @ParameterizedTest
     @MethodSource("textsWithSecrets")
     void masksOnlyTheSecret(String text) {
-        var expected = text.replace("SECRET", Secrets.MASK);
+        var expected = text.replace("SECRET", SecretMasker.MASK);
 
         for (var secret : new String[] {"swordfish", "Zf3D0LXCM3EIMbgJpUNn+kRt/OfO==", "p@ss,w0rd!#x"}) {
             assertThat(SecretMasker.maskSecrets(text.replace("SECRET", secret))).isEqualTo(expected);

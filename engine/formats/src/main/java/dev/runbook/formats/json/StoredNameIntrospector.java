@@ -5,7 +5,7 @@ import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.PluginProbe;
 import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.model.StoredName;
-import dev.runbook.api.model.StoredNames;
+import dev.runbook.formats.catalog.StoredNames;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.runbook.formats.ssh;
 
-import dev.runbook.api.model.ShellArgumentSplitter;
+import dev.runbook.api.model.CommandText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -64,7 +64,7 @@ public record SshArguments(
     }
 
     public static SshArguments parse(String line) {
-        return of(ShellArgumentSplitter.splitCommandLine(line));
+        return of(CommandText.splitCommandLine(line));
     }
 
     public static SshArguments of(List<String> words) {
@@ -258,7 +258,7 @@ public record SshArguments(
                 setJumpHostsIfAbsent(List.of(), argument);
                 return;
             }
-            var words = ShellArgumentSplitter.splitCommandLine(
+            var words = CommandText.splitCommandLine(
                     STDIO_FORWARDING.matcher(command).replaceFirst(""));
             var inner = new SshArgumentReader();
             if (!words.isEmpty()) {

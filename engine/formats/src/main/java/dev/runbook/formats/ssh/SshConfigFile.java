@@ -1,7 +1,7 @@
 package dev.runbook.formats.ssh;
 
-import dev.runbook.api.model.PathGlob;
-import dev.runbook.api.model.ShellArgumentSplitter;
+import dev.runbook.api.model.CommandText;
+import dev.runbook.formats.text.PathGlob;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -124,9 +124,9 @@ public final class SshConfigFile {
             var value = parts.length > 1 ? parts[1] : "";
             if (name.equals("host") || name.equals("match")) {
                 state = Collections.min(
-                        List.of(enclosing, evaluateCondition(name, ShellArgumentSplitter.splitCommandLine(value))));
+                        List.of(enclosing, evaluateCondition(name, CommandText.splitCommandLine(value))));
             } else if (name.equals("include") && state != HostBlockMatchState.INACTIVE) {
-                for (var pattern : ShellArgumentSplitter.splitCommandLine(value)) {
+                for (var pattern : CommandText.splitCommandLine(value)) {
                     readIncludedFiles(pattern, state, depth + 1);
                 }
             } else if (CONNECTION_SETTINGS.contains(name) && state != HostBlockMatchState.INACTIVE) {

@@ -1,6 +1,6 @@
 package dev.runbook.formats.ssh;
 
-import dev.runbook.api.model.PathGlob;
+import dev.runbook.formats.text.PathGlob;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;

@@ -1,4 +1,4 @@
-/** Parses {@code ssh} arguments and destinations as they appear in Ansible variables. */
+/** The connection settings of hosts, and the {@code ssh} arguments and destinations that Ansible variables contain. */
 @NullMarked
 package dev.runbook.formats.ssh;
 

@@ -1,4 +1,4 @@
-/** Text for terminals: colours, and problems with their source lines. */
+/** Text for people: colours, problems, counts, sizes, durations, path patterns and the masking of secret inputs. */
 @NullMarked
 package dev.runbook.formats.text;
 

@@ -1,11 +1,11 @@
 package dev.runbook.inventory.pattern;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Severity;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.inventory.Inventory;
 import java.util.LinkedHashSet;

@@ -2,7 +2,7 @@ package dev.runbook.inventory.pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.model.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.inventory.ConnectionSettingsResult;
 import dev.runbook.inventory.Inventory;
 import dev.runbook.inventory.InventoryGroup;

@@ -1,7 +1,7 @@
 package dev.runbook.language.expression;
 
-import dev.runbook.api.step.Durations;
 import dev.runbook.formats.jinja.Values;
+import dev.runbook.formats.text.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

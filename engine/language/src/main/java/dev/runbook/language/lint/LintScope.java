@@ -1,6 +1,6 @@
 package dev.runbook.language.lint;
 
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.RunbookLoadResult;
 import dev.runbook.language.Step;
 import dev.runbook.language.expression.ExpressionScope;

@@ -1,7 +1,7 @@
 package dev.runbook.language.lint;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.language.LintRuleSuppression;
 import dev.runbook.language.RunbookLoadResult;

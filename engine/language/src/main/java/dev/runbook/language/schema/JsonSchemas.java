@@ -1,8 +1,8 @@
 package dev.runbook.language.schema;
 
-import dev.runbook.api.step.Catalog;
-import dev.runbook.api.step.Durations;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.formats.catalog.Catalog;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.language.ProbeDeclaration;
 import dev.runbook.language.RunbookKeywords;
 import dev.runbook.language.bind.ParameterSchema;

@@ -1,7 +1,7 @@
 package dev.runbook.reports.html;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.reports.CliCommandResults;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

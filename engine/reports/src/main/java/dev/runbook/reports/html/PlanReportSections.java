@@ -2,7 +2,6 @@ package dev.runbook.reports.html;
 
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.SecretMasker;
-import dev.runbook.api.model.Secrets;
 import dev.runbook.reports.RunHistory;
 import dev.runbook.runtime.journal.RunEvent;
 import java.util.LinkedHashMap;
@@ -31,7 +30,7 @@ record PlanReportSections(
         new TreeMap<>(call.inputs())
                 .forEach((name, value) -> inputs.put(
                         "-e " + name,
-                        SecretMasker.isSecret(name, value) ? Secrets.MASK : SecretMasker.maskSecrets(value)));
+                        SecretMasker.isSecret(name, value) ? SecretMasker.MASK : SecretMasker.maskSecrets(value)));
         var sums = new LinkedHashMap<>(call.listRunbookHashes());
         call.inventorySha256().ifPresent(sum -> sums.put(inventories, sum));
         history.plannedSteps().stream()

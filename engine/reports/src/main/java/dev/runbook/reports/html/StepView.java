@@ -1,7 +1,7 @@
 package dev.runbook.reports.html;
 
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.CountFormatter;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.reports.ActionRecord;
 import dev.runbook.reports.ActionState;
 import dev.runbook.reports.RunHistory;

@@ -1,6 +1,6 @@
 package dev.runbook.reports.html;
 
-import dev.runbook.api.step.Durations;
+import dev.runbook.formats.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

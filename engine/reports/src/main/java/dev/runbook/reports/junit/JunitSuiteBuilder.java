@@ -1,7 +1,7 @@
 package dev.runbook.reports.junit;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.formats.text.ProblemFormatter;
 import dev.runbook.reports.CliCommandResults;

@@ -1,9 +1,9 @@
 package dev.runbook.reports.live;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.SecretMasker;
-import dev.runbook.api.step.Durations;
+import dev.runbook.formats.text.CountFormatter;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.formats.text.MessageShortener;
 import dev.runbook.reports.DowntimeForecast;
 import dev.runbook.reports.DowntimeTracker;

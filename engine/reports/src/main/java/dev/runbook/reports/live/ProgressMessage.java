@@ -1,7 +1,7 @@
 package dev.runbook.reports.live;
 
-import dev.runbook.api.model.ByteSizeFormatter;
-import dev.runbook.api.step.Durations;
+import dev.runbook.formats.text.ByteSizeFormatter;
+import dev.runbook.formats.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

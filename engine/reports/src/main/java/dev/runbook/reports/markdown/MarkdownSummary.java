@@ -1,8 +1,8 @@
 package dev.runbook.reports.markdown;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Durations;
+import dev.runbook.formats.text.CountFormatter;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.formats.text.ProblemFormatter;
 import dev.runbook.reports.CliCommandResults;

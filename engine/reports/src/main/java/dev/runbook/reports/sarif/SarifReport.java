@@ -2,7 +2,7 @@ package dev.runbook.reports.sarif;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.lint.Linter;
 import dev.runbook.language.lint.RunbookLintRule;
 import dev.runbook.reports.ProblemCodes;

@@ -1,11 +1,11 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.Problem;
 import dev.runbook.formats.text.ProblemFormatter;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunPlan;
+import dev.runbook.runtime.plan.HandlerTrigger;
 import dev.runbook.runtime.plan.Plan;
 import dev.runbook.runtime.plan.PlannedStep;
 import dev.runbook.runtime.plan.StepGuard;

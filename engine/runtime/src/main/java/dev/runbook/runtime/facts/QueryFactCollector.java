@@ -7,7 +7,7 @@ import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.facts.AnsweredQuery;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.inventory.SecretResolver;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;

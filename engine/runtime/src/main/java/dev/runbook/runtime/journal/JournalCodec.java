@@ -2,7 +2,7 @@ package dev.runbook.runtime.journal;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RollbackStrategy;
-import dev.runbook.api.model.StoredNames;
+import dev.runbook.formats.catalog.StoredNames;
 import dev.runbook.formats.json.JsonErrorFormatter;
 import dev.runbook.formats.json.JsonRecordMapper;
 import java.io.IOException;

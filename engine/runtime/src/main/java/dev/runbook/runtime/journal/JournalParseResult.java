@@ -1,6 +1,6 @@
 package dev.runbook.runtime.journal;
 
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

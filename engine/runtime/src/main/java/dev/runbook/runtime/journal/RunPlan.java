@@ -1,9 +1,9 @@
 package dev.runbook.runtime.journal;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.runtime.plan.HandlerTrigger;
 import dev.runbook.runtime.plan.StepGuard;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,8 +1,8 @@
 package dev.runbook.runtime.journal;
 
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.runtime.journal.RunEvent.StopCause;
+import dev.runbook.runtime.plan.HandlerTrigger;
 import dev.runbook.runtime.plan.HostPlan;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package dev.runbook.runtime.journal;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

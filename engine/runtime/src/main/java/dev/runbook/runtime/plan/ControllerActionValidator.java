@@ -2,8 +2,8 @@ package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.Problem;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.inventory.ConnectionSettingsResult;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.language.Step;

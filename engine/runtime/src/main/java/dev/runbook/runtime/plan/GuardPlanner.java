@@ -1,7 +1,6 @@
 package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RunTimeText;

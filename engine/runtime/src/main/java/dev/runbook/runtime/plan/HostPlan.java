@@ -2,7 +2,6 @@ package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import java.util.ArrayList;

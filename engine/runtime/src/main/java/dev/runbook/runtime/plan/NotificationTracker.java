@@ -1,6 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.language.HandlerCall;
 import dev.runbook.language.Step;

@@ -6,7 +6,6 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.RunCommandAction;

@@ -1,6 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.jinja.RunTimeEvaluator;

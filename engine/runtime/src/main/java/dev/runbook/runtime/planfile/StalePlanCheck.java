@@ -1,7 +1,7 @@
 package dev.runbook.runtime.planfile;
 
 import dev.runbook.api.facts.Facts;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.runtime.plan.Plan;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

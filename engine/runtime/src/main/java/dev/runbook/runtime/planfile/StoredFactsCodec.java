@@ -3,7 +3,7 @@ package dev.runbook.runtime.planfile;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.facts.LoginFacts;
 import dev.runbook.api.model.StoredName;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

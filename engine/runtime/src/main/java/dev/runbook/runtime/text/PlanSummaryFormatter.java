@@ -1,8 +1,8 @@
 package dev.runbook.runtime.text;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.runtime.plan.HostPlan;
 import dev.runbook.runtime.plan.Plan;

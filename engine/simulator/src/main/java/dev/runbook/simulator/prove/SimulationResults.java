@@ -1,6 +1,6 @@
 package dev.runbook.simulator.prove;
 
-import dev.runbook.api.model.CountFormatter;
+import dev.runbook.formats.text.CountFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.runbook.transport.factory;
 
-import dev.runbook.api.model.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.local.LocalTransport;
 import dev.runbook.transport.shell.HostService;

@@ -16,7 +16,7 @@ import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SecretMasker;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.ActionListener;
 import dev.runbook.transport.BatchResult;

@@ -3,7 +3,7 @@ package dev.runbook.transport.shell;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.transport.shell.result.QueryResultParser;
 import dev.runbook.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.transport.shell.script.QueryScriptRenderer;

@@ -1,8 +1,8 @@
 package dev.runbook.transport.ssh;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig;
-import dev.runbook.api.model.ShellArgumentSplitter;
+import dev.runbook.api.model.CommandText;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.formats.ssh.SshArguments;
 import dev.runbook.formats.ssh.SshDestination;
 import java.nio.file.Path;
@@ -184,7 +184,7 @@ final class JumpHostResolver {
         /** Expands lists of known_hosts files. /dev/null is dropped because an empty file would reject every host. */
         List<Path> expandKnownHostsFiles(List<String> values) {
             return values.stream()
-                    .flatMap(value -> ShellArgumentSplitter.splitCommandLine(value).stream())
+                    .flatMap(value -> CommandText.splitCommandLine(value).stream())
                     .filter(file -> !file.equals("none") && !file.equals("/dev/null"))
                     .map(this::expandPath)
                     .toList();

@@ -2,7 +2,7 @@ package dev.runbook.transport.ssh;
 
 import com.hierynomus.sshj.userauth.certificate.Certificate;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.ssh.KnownHosts.KnownHostEntry;
 import dev.runbook.transport.ssh.KnownHosts.KnownHostEntry.EntryMarker;
 import java.io.IOException;

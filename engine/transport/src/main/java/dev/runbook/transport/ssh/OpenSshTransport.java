@@ -1,7 +1,7 @@
 package dev.runbook.transport.ssh;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.LoginRejectedException;
 import dev.runbook.transport.local.LocalTransport;
 import dev.runbook.transport.shell.script.ShellQuoter;

@@ -1,7 +1,7 @@
 package dev.runbook.transport.ssh;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig.SshConnection;
+import dev.runbook.formats.ssh.HostConnectionConfig.SshConnection;
 import dev.runbook.transport.LoginRejectedException;
 import dev.runbook.transport.shell.wire.HostTransport;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.runbook.transport.ssh;
 
-import dev.runbook.api.model.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.runbook.transport.local;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeLockRequest;

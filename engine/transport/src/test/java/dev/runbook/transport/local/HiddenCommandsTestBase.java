@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.shell.HostService;

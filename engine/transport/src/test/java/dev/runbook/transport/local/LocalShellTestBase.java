@@ -1,7 +1,7 @@
 package dev.runbook.transport.local;
 
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeContract;
 import dev.runbook.transport.shell.RemoteShellNode;

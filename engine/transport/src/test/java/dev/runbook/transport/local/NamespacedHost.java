@@ -3,7 +3,7 @@ package dev.runbook.transport.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.shell.RemoteShellNode;
 import dev.runbook.transport.shell.TestWaits;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.transport.shell.PathPrependingTransport;
 import dev.runbook.transport.shell.RemoteShellNode;
 import dev.runbook.transport.shell.script.ShellSettings;

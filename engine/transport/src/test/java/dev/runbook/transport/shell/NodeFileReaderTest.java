@@ -3,7 +3,7 @@ package dev.runbook.transport.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.transport.local.LocalTransport;
 import dev.runbook.transport.shell.script.ShellSettings;
 import dev.runbook.transport.shell.wire.HostTransport;

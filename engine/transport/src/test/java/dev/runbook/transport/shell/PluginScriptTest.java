@@ -17,10 +17,11 @@ import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
-import dev.runbook.api.model.Secrets;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.StoredName;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.transport.local.LocalShellTestBase;
 import dev.runbook.transport.shell.script.PluginScriptLoader;
 import java.nio.file.Files;
@@ -154,7 +155,8 @@ class PluginScriptTest extends LocalShellTestBase {
         node.setSecrets(new Secrets(Map.of("token", new SensitiveString("it's secret"))));
         assertDone(action);
         assertThat(temporary.resolve("a")).hasContent("it's secret");
-        assertRefused(new SampleAction(SCRIPT.call("sample_refuse").withSecret(TOKEN)), "rejected " + Secrets.MASK);
+        assertRefused(
+                new SampleAction(SCRIPT.call("sample_refuse").withSecret(TOKEN)), "rejected " + SecretMasker.MASK);
     }
 
     @Test

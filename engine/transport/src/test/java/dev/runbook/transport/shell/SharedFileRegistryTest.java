@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.TransferAction.SendFile;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.ActionListener;
 import dev.runbook.transport.Hashes;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.LocalBinaries;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig;
-import dev.runbook.api.model.HostConnectionConfig.SshConnection.SshClientType;
+import dev.runbook.formats.ssh.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig.SshConnection.SshClientType;
 import dev.runbook.transport.shell.wire.ProcessTermination;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.api.action.HostQuery;
-import dev.runbook.api.model.HostConnectionConfig;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.formats.ssh.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.transport.LoginRejectedException;
 import dev.runbook.transport.local.LocalTransport;
 import dev.runbook.transport.shell.RemoteShellNode;

@@ -2,7 +2,7 @@ package dev.runbook.transport.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.model.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

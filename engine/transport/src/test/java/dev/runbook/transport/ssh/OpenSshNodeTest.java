@@ -1,6 +1,6 @@
 package dev.runbook.transport.ssh;
 
-import dev.runbook.api.model.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the node contract tests with the system's {@code ssh}. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig;
-import dev.runbook.api.model.ShellArgumentSplitter;
+import dev.runbook.api.model.CommandText;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -223,7 +223,7 @@ class OpenSshSettingsTest extends SshConfigTestBase {
             """);
         Files.createDirectories(directory.resolve(".ssh"));
         Files.writeString(directory.resolve(".ssh/more"), "User included\nHost gate\nUserKnownHostsFile /kh\n");
-        var arguments = ShellArgumentSplitter.splitCommandLine(commandLine);
+        var arguments = CommandText.splitCommandLine(commandLine);
         Files.writeString(
                 config, Files.readString(config).replace("Include more", "Include " + directory.resolve(".ssh/more")));
         var fromSsh = resolveSettings("ssh", arguments);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig;
-import dev.runbook.api.model.ShellArgumentSplitter;
+import dev.runbook.api.model.CommandText;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.shell.wire.ProcessTermination;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ abstract class SshConfigTestBase {
 
     /** Asserts that an SSH connection succeeds when the inventory specifies nothing but ssh command-line arguments. */
     void assertConnects(String commandLine) throws NodeUnreachableException {
-        var arguments = ShellArgumentSplitter.splitCommandLine(commandLine);
+        var arguments = CommandText.splitCommandLine(commandLine);
         var ssh = new HostConnectionConfig.SshConnection(
                 arguments.getLast(),
                 22,

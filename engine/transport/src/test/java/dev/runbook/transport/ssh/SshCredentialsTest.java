@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.formats.crypto.SshSigner;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.shell.TestWaits;
 import java.io.IOException;
 import java.nio.file.Files;

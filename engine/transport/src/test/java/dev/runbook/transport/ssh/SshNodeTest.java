@@ -12,7 +12,7 @@ import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.Hashes;
 import dev.runbook.transport.shell.ShellNodeContractTest;
 import dev.runbook.transport.shell.TestWaits;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.LocalBinaries;
 import dev.runbook.LocalPorts;
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.shell.TestWaits;
 import java.io.IOException;
 import java.net.InetAddress;

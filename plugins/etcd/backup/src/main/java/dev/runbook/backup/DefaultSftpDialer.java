@@ -1,10 +1,10 @@
 package dev.runbook.backup;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.sftp.SftpDialer;
 import dev.runbook.backup.store.sftp.SftpLocation;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.ssh.SshConnector;
 import java.util.ArrayList;
 import java.util.List;

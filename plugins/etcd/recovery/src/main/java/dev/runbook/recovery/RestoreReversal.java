@@ -2,11 +2,11 @@ package dev.runbook.recovery;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.TransferAction;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.controlplane.action.EtcdDataAction;
 import dev.runbook.controlplane.model.ControlPlaneRoles;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.reporting.ReplacedDataFinder;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.Repository;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.RunbookLoadRequest;

@@ -2,13 +2,13 @@ package dev.runbook.reporting;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Probe;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.action.EtcdDataAction;
 import dev.runbook.controlplane.action.StreamSnapshot;
 import dev.runbook.controlplane.model.ControlPlaneRoles;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.controlplane.model.ExpectedMemberState;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.reporting.downtime.ApiDowntimeCalculator;
 import dev.runbook.reports.DowntimeTracker;
 import dev.runbook.reports.FollowUpCommandSuggester;

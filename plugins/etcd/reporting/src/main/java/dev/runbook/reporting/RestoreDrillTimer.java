@@ -2,8 +2,8 @@ package dev.runbook.reporting;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.WaitForProbeAction;
-import dev.runbook.api.step.Durations;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.runtime.journal.RunEvent;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.GoldenFiles;
 import dev.runbook.Repository;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.reports.ProblemCodes;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.runbook.reporting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.GoldenFiles;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.lint.Linter;
 import dev.runbook.language.lint.RunbookLintRule;
 import dev.runbook.reports.LintRuleDocGenerator;

@@ -1,6 +1,5 @@
 package dev.runbook.steps;
 
-import dev.runbook.api.action.HostSideReplacement;
 import dev.runbook.api.step.Plugin;
 import dev.runbook.api.step.StepType;
 import dev.runbook.controlplane.action.ControlPlaneAction;
@@ -48,6 +47,7 @@ import dev.runbook.steps.upgrade.StageEtcdVersionStep;
 import dev.runbook.steps.upgrade.StageManifestsStep;
 import dev.runbook.steps.upgrade.SwitchManifestsStep;
 import dev.runbook.steps.upgrade.UpgradeEtcdStep;
+import dev.runbook.transport.HostSideReplacement;
 import java.util.List;
 
 /** The step types for etcd and the Kubernetes control plane. */

@@ -3,7 +3,7 @@ package dev.runbook.language;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.inventory.source.SudoPasswordAvailability;
 import java.io.IOException;

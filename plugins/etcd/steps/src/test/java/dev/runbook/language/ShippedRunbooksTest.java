@@ -3,7 +3,7 @@ package dev.runbook.language;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.Repository;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.runbook.runtime.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.transport.local.NamespacedHost;
 import java.io.IOException;

@@ -7,7 +7,6 @@ import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.FileAction;
-import dev.runbook.api.action.HostSideReplacement;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.Probe;
@@ -18,6 +17,7 @@ import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.transport.ActionBatch;
+import dev.runbook.transport.HostSideReplacement;
 
 /** Classifies an action by whether it runs entirely on the host or needs the local runbook process. */
 public sealed interface ActionExecution {

@@ -18,7 +18,7 @@ import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

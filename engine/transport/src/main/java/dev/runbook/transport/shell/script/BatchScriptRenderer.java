@@ -5,7 +5,7 @@ import static dev.runbook.transport.shell.script.ScriptArguments.formatSeconds;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import dev.runbook.transport.ActionBatch;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,9 @@ package dev.runbook.transport.shell.script;
 
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -43,7 +44,7 @@ final class CommandScriptRenderer {
     /** Returns a sed script that masks the secrets, or an empty string if there are none. */
     private static String renderSecretMaskingScript(Secrets secrets) {
         return secrets.listMaskedStrings().stream()
-                .map(text -> "s/" + text.replaceAll("[\\\\/.*\\[^$]", "\\\\$0") + "/" + Secrets.MASK + "/g")
+                .map(text -> "s/" + text.replaceAll("[\\\\/.*\\[^$]", "\\\\$0") + "/" + SecretMasker.MASK + "/g")
                 .collect(Collectors.joining("\n"));
     }
 

@@ -2,7 +2,7 @@ package dev.runbook.transport.shell.script;
 
 import static dev.runbook.transport.shell.script.ScriptArguments.concatArguments;
 
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import java.util.List;
 
 /**

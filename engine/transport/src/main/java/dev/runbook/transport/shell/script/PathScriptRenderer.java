@@ -4,11 +4,11 @@ import static dev.runbook.transport.shell.script.ScriptArguments.computeSha256;
 import static dev.runbook.transport.shell.script.ScriptArguments.concatArguments;
 import static dev.runbook.transport.shell.script.ScriptArguments.normalizePath;
 
-import dev.runbook.api.action.HostSideReplacement;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.FileMode;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
+import dev.runbook.transport.HostSideReplacement;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;

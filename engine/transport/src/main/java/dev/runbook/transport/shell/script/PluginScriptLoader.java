@@ -2,7 +2,7 @@ package dev.runbook.transport.shell.script;
 
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.ShellScript;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import static dev.runbook.transport.shell.script.ScriptArguments.normalizePath;
 
 import dev.runbook.api.action.PluginProbe;
 import dev.runbook.api.action.Probe;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import java.util.List;
 
 /**

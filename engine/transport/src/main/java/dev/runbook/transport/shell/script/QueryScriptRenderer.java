@@ -6,7 +6,7 @@ import static dev.runbook.transport.shell.script.ScriptArguments.normalizePath;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.PluginQuery;
-import dev.runbook.api.model.Secrets;
+import dev.runbook.formats.text.Secrets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.runbook.transport.shell.wire;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.transport.shell.script.LoginShellCommandBuilder;
 import dev.runbook.transport.shell.script.ShellLibrary;
 import dev.runbook.transport.shell.script.ShellSettings;

@@ -1,6 +1,5 @@
 package dev.runbook.backup.bundle;
 
-import dev.runbook.api.model.ArchiveEntryMetadata;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.backup.bundle.BackupCompletenessFinding.FindingSeverity;
 import dev.runbook.controlplane.model.HostInstallationType;

@@ -1,7 +1,5 @@
 package dev.runbook.backup.bundle;
 
-import dev.runbook.api.model.ArchiveEntryMetadata;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.HostQueryResult.FileType;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.backup.BackupManifest;
@@ -9,6 +7,7 @@ import dev.runbook.backup.StreamDigest;
 import dev.runbook.etcd.client.PemCertificates;
 import dev.runbook.formats.json.JsonErrorFormatter;
 import dev.runbook.formats.json.JsonRecordMapper;
+import dev.runbook.formats.text.CountFormatter;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,6 @@
 package dev.runbook.backup.catalog;
 
 import dev.runbook.api.model.BackupStoreFile;
-import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.backup.BackupManifest;
@@ -11,6 +10,7 @@ import dev.runbook.controlplane.step.BackupResolver;
 import dev.runbook.controlplane.step.SignatureStatus;
 import dev.runbook.controlplane.step.SnapshotFacts;
 import dev.runbook.formats.crypto.BackupCryptoException;
+import dev.runbook.formats.text.ByteSizeFormatter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package dev.runbook.backup.catalog;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.backup.BackupCheckResult;
 import dev.runbook.backup.BackupCheckResult.CheckLevel;
 import dev.runbook.backup.BackupJsonCodec;
@@ -12,6 +11,7 @@ import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.SnapshotChecksumResult;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.formats.crypto.BackupCryptoException;
+import dev.runbook.formats.text.CountFormatter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

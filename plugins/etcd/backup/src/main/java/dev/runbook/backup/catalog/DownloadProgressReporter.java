@@ -1,6 +1,6 @@
 package dev.runbook.backup.catalog;
 
-import dev.runbook.api.model.ByteSizeFormatter;
+import dev.runbook.formats.text.ByteSizeFormatter;
 import java.time.Duration;
 import java.util.function.Consumer;
 

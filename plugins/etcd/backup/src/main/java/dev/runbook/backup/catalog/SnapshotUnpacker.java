@@ -1,11 +1,11 @@
 package dev.runbook.backup.catalog;
 
-import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.formats.crypto.AgeDecryptionKeys;
 import dev.runbook.formats.crypto.BackupCryptoException;
 import dev.runbook.formats.crypto.DecodingStreams;
+import dev.runbook.formats.text.ByteSizeFormatter;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,6 @@ package dev.runbook.backup.writer;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.BackupStoreFile;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.backup.BackupJsonCodec;
 import dev.runbook.backup.BackupManifest;
@@ -25,6 +24,7 @@ import dev.runbook.formats.crypto.AgeRecipients;
 import dev.runbook.formats.crypto.BackupCryptoException;
 import dev.runbook.formats.crypto.EncodingStreams;
 import dev.runbook.formats.crypto.SshSigner;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.transport.shell.DownloadUrlProvider.DownloadUrl;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;

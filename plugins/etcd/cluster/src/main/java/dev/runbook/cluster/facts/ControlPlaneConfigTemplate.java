@@ -1,7 +1,6 @@
 package dev.runbook.cluster.facts;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.UrlHostFormatter;
@@ -19,6 +18,7 @@ import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.StaticPodManifest;
 import dev.runbook.etcd.identity.PeerUrl;
 import dev.runbook.etcd.postrestore.ControlPlaneObjectRewriter;
+import dev.runbook.runtime.facts.FileFacts;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

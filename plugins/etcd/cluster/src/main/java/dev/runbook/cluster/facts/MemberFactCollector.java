@@ -2,7 +2,6 @@ package dev.runbook.cluster.facts;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
@@ -24,6 +23,7 @@ import dev.runbook.etcd.config.StaticPodManifest;
 import dev.runbook.etcd.config.SystemdUnit;
 import dev.runbook.etcd.config.startup.EtcdVersion;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
 import java.util.ArrayList;

@@ -2,7 +2,6 @@ package dev.runbook.cluster.facts;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.UrlHostFormatter;
@@ -26,6 +25,7 @@ import dev.runbook.etcd.identity.PeerUrl;
 import dev.runbook.etcd.postrestore.ControlPlaneObjectRewriter;
 import dev.runbook.etcd.store.MvccKeyValue;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
 import dev.runbook.transport.shell.TunnelledHttpClient;

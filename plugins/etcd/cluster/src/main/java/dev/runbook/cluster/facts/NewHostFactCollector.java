@@ -2,7 +2,6 @@ package dev.runbook.cluster.facts;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
@@ -27,6 +26,7 @@ import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.StaticPodManifest;
 import dev.runbook.etcd.postrestore.ControlPlaneObjectRewriter;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.transport.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,6 @@
 package dev.runbook.cluster.facts;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.controlplane.client.EtcdMemberClient;
@@ -22,6 +21,7 @@ import dev.runbook.etcd.identity.ClusterId;
 import dev.runbook.etcd.identity.MemberId;
 import dev.runbook.etcd.identity.PeerUrl;
 import dev.runbook.etcd.store.MvccKeyValue;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.runtime.facts.FactProvider.UnfulfilledRequestException;
 import dev.runbook.runtime.text.ControlCharacterEscaper;

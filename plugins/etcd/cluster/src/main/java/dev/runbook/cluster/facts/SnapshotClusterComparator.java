@@ -1,7 +1,6 @@
 package dev.runbook.cluster.facts;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.cluster.discovery.MembershipReader;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
@@ -15,6 +14,7 @@ import dev.runbook.etcd.objects.KeyChange;
 import dev.runbook.etcd.objects.KeyspaceDiff;
 import dev.runbook.etcd.objects.MirrorPods;
 import dev.runbook.etcd.snapshot.KeyspaceView;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
 import java.lang.foreign.MemorySegment;

@@ -2,7 +2,6 @@ package dev.runbook.cluster.facts;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.action.ControlPlaneQuery;
@@ -14,6 +13,7 @@ import dev.runbook.controlplane.staticpod.PrerequisiteCollector;
 import dev.runbook.controlplane.staticpod.StaticPod;
 import dev.runbook.etcd.postrestore.ControlPlaneObjectRewriter;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
+import dev.runbook.runtime.facts.FileFacts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package dev.runbook.cluster.factsfile;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.Problem;
@@ -16,6 +15,7 @@ import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.facts.OnDemandFacts;
 import dev.runbook.etcd.config.EnvironmentFile;
 import dev.runbook.etcd.config.MemberConfigException;
+import dev.runbook.runtime.facts.FileFacts;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;

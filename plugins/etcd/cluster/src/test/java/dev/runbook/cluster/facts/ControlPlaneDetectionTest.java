@@ -2,9 +2,9 @@ package dev.runbook.cluster.facts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.runtime.facts.FactCollector;
 import dev.runbook.transport.NodeSet;
 import dev.runbook.transport.local.LocalTransport;

@@ -2,9 +2,9 @@ package dev.runbook.cluster.facts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.controlplane.client.JetcdMemberDialer;
 import dev.runbook.etcd.client.LocalEtcd;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
 import dev.runbook.transport.factory.NodeFactory;
 import dev.runbook.transport.shell.script.ShellSettings;

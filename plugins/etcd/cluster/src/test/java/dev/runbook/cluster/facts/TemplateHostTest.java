@@ -3,10 +3,10 @@ package dev.runbook.cluster.facts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.backup.bundle.HostFileTarArchive;
 import dev.runbook.controlplane.model.KubeadmFiles;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.transport.TarArchives;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;

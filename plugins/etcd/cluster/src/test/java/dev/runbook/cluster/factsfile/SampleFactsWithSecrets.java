@@ -1,6 +1,5 @@
 package dev.runbook.cluster.factsfile;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
@@ -11,6 +10,7 @@ import dev.runbook.controlplane.facts.MemberConfigSource;
 import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.controlplane.facts.SampleFacts;
+import dev.runbook.runtime.facts.FileFacts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

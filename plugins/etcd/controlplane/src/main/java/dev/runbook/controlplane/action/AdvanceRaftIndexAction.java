@@ -1,8 +1,8 @@
 package dev.runbook.controlplane.action;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
+import dev.runbook.formats.text.CountFormatter;
 import java.time.Duration;
 
 /**

@@ -1,7 +1,6 @@
 package dev.runbook.controlplane.action;
 
 import dev.runbook.api.action.RollbackStrategy;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
@@ -10,6 +9,7 @@ import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.controlplane.model.EtcdTool;
 import dev.runbook.controlplane.model.MemberDataLocation;
 import dev.runbook.controlplane.model.RestoredMemberSpec;
+import dev.runbook.formats.text.CountFormatter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package dev.runbook.controlplane.action;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.controlplane.action.ContainerAction.TerminateContainers.TerminationTimeout;
+import dev.runbook.formats.text.CountFormatter;
 
 /** Describes running control plane actions and probes in short present-tense phrases. */
 final class ProgressDescriptions {

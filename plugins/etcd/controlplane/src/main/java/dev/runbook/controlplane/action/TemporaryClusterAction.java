@@ -4,7 +4,6 @@ import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
-import dev.runbook.api.model.RemoteTemporaryDirectory;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.controlplane.model.EtcdTool;

@@ -1,10 +1,10 @@
 package dev.runbook.controlplane.facts;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.PathFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.runtime.facts.FileFacts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

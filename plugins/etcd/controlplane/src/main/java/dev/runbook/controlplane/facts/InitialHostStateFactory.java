@@ -1,8 +1,8 @@
 package dev.runbook.controlplane.facts;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.runtime.facts.FileFacts;
 
 /** Derives the state of a host before the first step from the host's facts. */
 final class InitialHostStateFactory {

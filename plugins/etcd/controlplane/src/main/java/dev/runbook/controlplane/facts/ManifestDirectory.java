@@ -1,6 +1,6 @@
 package dev.runbook.controlplane.facts;
 
-import dev.runbook.api.facts.FileFacts;
+import dev.runbook.runtime.facts.FileFacts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.runbook.controlplane.facts;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.StoredName;
+import dev.runbook.runtime.facts.FileFacts;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,12 +1,12 @@
 package dev.runbook.controlplane.lint;
 
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions.Precondition;
 import dev.runbook.api.step.StepType;
 import dev.runbook.controlplane.model.ControlPlaneFlag;
 import dev.runbook.controlplane.model.ControlPlaneFlag.HostScope;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.lint.LintFinding;
 import dev.runbook.language.lint.LintTargetStep;
 import dev.runbook.language.lint.RunbookLintRule;

@@ -4,11 +4,11 @@ import static dev.runbook.controlplane.facts.ControlPlaneService.API_SERVER;
 import static dev.runbook.controlplane.facts.ControlPlaneService.ETCD;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.ControlPlaneService;
+import dev.runbook.formats.text.CountFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.LocalBinaries;
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.etcd.client.DatabaseFile;
 import dev.runbook.etcd.client.LocalEtcd;
 import dev.runbook.etcd.client.SnapshotProgressListener;
 import dev.runbook.etcd.client.SnapshotTransferResult;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.factory.NodeFactory;

@@ -1,10 +1,10 @@
 package dev.runbook.controlplane.facts;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
+import dev.runbook.runtime.facts.FileFacts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

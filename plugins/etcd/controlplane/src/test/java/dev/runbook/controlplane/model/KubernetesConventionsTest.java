@@ -3,7 +3,6 @@ package dev.runbook.controlplane.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.SecretMasker;
-import dev.runbook.api.model.Secrets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,7 +18,7 @@ class KubernetesConventionsTest {
         var secret = manifest.replace("VALUE", "swordfish");
         var configMap = secret.replace("Secret", "ConfigMap");
 
-        assertThat(SecretMasker.maskSecrets(secret)).isEqualTo(manifest.replace("VALUE", Secrets.MASK));
+        assertThat(SecretMasker.maskSecrets(secret)).isEqualTo(manifest.replace("VALUE", SecretMasker.MASK));
         assertThat(SecretMasker.maskSecrets(configMap)).isEqualTo(configMap);
     }
 }

@@ -2,10 +2,10 @@ package dev.runbook.controlplane.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
-import dev.runbook.api.model.OnlyCopyMarker;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeLockRequest;
+import dev.runbook.transport.OnlyCopyMarker;
 import dev.runbook.transport.local.LocalTransport;
 import dev.runbook.transport.shell.RemoteShellNode;
 import dev.runbook.transport.shell.script.ShellSettings;

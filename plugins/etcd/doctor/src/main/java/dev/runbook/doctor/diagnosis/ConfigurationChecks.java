@@ -4,13 +4,13 @@ import static dev.runbook.doctor.evidence.ComponentState.KUBELET;
 import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.controlplane.configuration.ConfigurationFault;
 import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
 import dev.runbook.controlplane.configuration.HostConfiguration;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.doctor.diagnosis.PeerComparison.Difference;
 import dev.runbook.doctor.evidence.ComponentState;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package dev.runbook.doctor.diagnosis;
 
-import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.facts.MemberStatusResult.DatabaseSize;
 import dev.runbook.controlplane.model.EtcdAlarms;
 import dev.runbook.etcd.config.startup.BackendQuota;
+import dev.runbook.formats.text.ByteSizeFormatter;
 import dev.runbook.steps.shared.DataConflict;
 import java.util.ArrayList;
 import java.util.Comparator;

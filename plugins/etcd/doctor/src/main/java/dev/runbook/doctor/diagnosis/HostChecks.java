@@ -1,12 +1,12 @@
 package dev.runbook.doctor.diagnosis;
 
-import dev.runbook.api.model.ByteSizeFormatter;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.HostQueryResult.FileSystemInfo;
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.doctor.evidence.HostEvidence;
+import dev.runbook.formats.text.ByteSizeFormatter;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.DefragTempFileCheck;
 import java.time.Duration;

@@ -2,7 +2,6 @@ package dev.runbook.doctor.diagnosis;
 
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
@@ -12,6 +11,7 @@ import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.doctor.evidence.ServiceObservation.MemberFileFault;
 import dev.runbook.etcd.config.startup.EtcdFlags;
 import dev.runbook.etcd.copies.DataFingerprint;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.steps.rolling.MemberWithOutdatedVersion;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.EtcdServerBinary;

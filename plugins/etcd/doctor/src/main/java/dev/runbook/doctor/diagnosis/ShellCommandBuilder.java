@@ -2,9 +2,9 @@ package dev.runbook.doctor.diagnosis;
 
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.CommandText;
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.doctor.evidence.ComponentState;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,6 @@ import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -13,6 +12,7 @@ import dev.runbook.doctor.evidence.ServiceObservation.DryRunWrite;
 import dev.runbook.doctor.evidence.ServiceObservation.EndpointRequest;
 import dev.runbook.doctor.evidence.ServiceObservation.SkippedCheck;
 import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.transport.Node;

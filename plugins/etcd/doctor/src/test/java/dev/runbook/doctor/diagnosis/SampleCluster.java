@@ -4,7 +4,6 @@ import static dev.runbook.controlplane.facts.FactEdits.copy;
 
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.facts.SystemdUnitFacts;
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.HostQueryResult.FileSystemInfo;
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.api.model.Problem;
@@ -33,6 +32,7 @@ import dev.runbook.doctor.evidence.ServiceEvidence;
 import dev.runbook.doctor.evidence.ServiceObservation;
 import dev.runbook.etcd.copies.DataFingerprint;
 import dev.runbook.etcd.copies.SampledWrite;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.steps.shared.LatestBackup;
 import dev.runbook.transport.NodeLockRequest;
 import java.time.Duration;

@@ -1,7 +1,5 @@
 package dev.runbook.objects.undelete;
 
-import dev.runbook.api.model.CountFormatter;
-import dev.runbook.api.step.Durations;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.history.InferredHistory;
@@ -12,6 +10,8 @@ import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.objects.UnstructuredObject;
 import dev.runbook.etcd.store.MvccKeyValue;
+import dev.runbook.formats.text.CountFormatter;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.objects.search.ObjectIndexEntry;
 import dev.runbook.objects.search.SnapshotHistory;
 import java.io.IOException;

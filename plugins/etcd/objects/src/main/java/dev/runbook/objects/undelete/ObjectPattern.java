@@ -1,7 +1,7 @@
 package dev.runbook.objects.undelete;
 
-import dev.runbook.api.model.PathGlob;
 import dev.runbook.etcd.objects.RegistryKey;
+import dev.runbook.formats.text.PathGlob;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 

@@ -1,6 +1,5 @@
 package dev.runbook.objects.undelete;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.encryption.EncryptionConfiguration;
@@ -14,6 +13,7 @@ import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.etcd.objects.RestoreStage;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.objects.UnstructuredObject;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.objects.search.ObjectIndexEntry;
 import dev.runbook.objects.undelete.PlannedObject.Action;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.runbook.reporting.downtime;
 
-import dev.runbook.api.step.Durations;
+import dev.runbook.formats.text.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

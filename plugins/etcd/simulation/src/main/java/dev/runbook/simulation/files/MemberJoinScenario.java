@@ -1,6 +1,5 @@
 package dev.runbook.simulation.files;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.DataDirectoryFacts;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -8,6 +7,7 @@ import dev.runbook.controlplane.facts.ManifestDirectory;
 import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.facts.MemberStatusResult.ClusterMember;
+import dev.runbook.runtime.facts.FileFacts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;

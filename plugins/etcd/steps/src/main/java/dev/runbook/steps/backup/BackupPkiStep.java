@@ -1,11 +1,9 @@
 package dev.runbook.steps.backup;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Doc;
-import dev.runbook.api.step.LocalFileChecks;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepOutputDeclaration;
@@ -19,6 +17,7 @@ import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.controlplane.model.HostInstallationType;
 import dev.runbook.controlplane.model.StartupRequirement;
 import dev.runbook.controlplane.step.SnapshotReader;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.ControlPlaneStep;
 import java.nio.file.Path;
@@ -106,8 +105,7 @@ public final class BackupPkiStep extends ControlPlaneStep<BackupPkiStep.Paramete
 
     @Override
     public List<Problem> checkLocalFiles(Parameters parameters, SnapshotReader snapshots, ControllerFileAccess files) {
-        return LocalFileChecks.checkReadable(
-                files, parameters.signWith(), "correct the sign_with parameter of the " + name() + " step");
+        return files.checkReadable(parameters.signWith(), "correct the sign_with parameter of the " + name() + " step");
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.runbook.steps.backup;
 
-import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
@@ -23,6 +22,7 @@ import dev.runbook.controlplane.model.BackupTarget;
 import dev.runbook.controlplane.model.ControlPlaneFlag;
 import dev.runbook.controlplane.model.ControlPlaneRoles;
 import dev.runbook.controlplane.step.SnapshotReader;
+import dev.runbook.formats.text.ByteSizeFormatter;
 import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.ControlPlaneStep;

@@ -1,15 +1,12 @@
 package dev.runbook.steps.certificates;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.HostSideReplacement;
 import dev.runbook.api.action.PathAction;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
-import dev.runbook.api.step.LocalFileChecks;
 import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
@@ -21,10 +18,12 @@ import dev.runbook.controlplane.facts.NewControlPlaneFacts;
 import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.controlplane.step.ClusterFactRequest.CertificateRenewalRequest;
 import dev.runbook.controlplane.step.SnapshotReader;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.ControlPlaneStep;
 import dev.runbook.steps.shared.RunDirectories;
+import dev.runbook.transport.HostSideReplacement;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -120,7 +119,7 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
     public List<Problem> checkLocalFiles(Parameters parameters, SnapshotReader snapshots, ControllerFileAccess files) {
         return parameters.caKeys().stream()
                 .filter(key -> files.read(key).isEmpty())
-                .map(key -> LocalFileChecks.createUnreadableFileProblem(files, key, "correct the ca_keys parameter"))
+                .map(key -> files.createUnreadableFileProblem(key, "correct the ca_keys parameter"))
                 .toList();
     }
 

@@ -2,7 +2,6 @@ package dev.runbook.steps.checks;
 
 import static dev.runbook.api.model.UrlHostFormatter.parseAddress;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.facts.CertificateFacts;
 import dev.runbook.controlplane.facts.ClusterFacts;
@@ -18,6 +17,7 @@ import dev.runbook.controlplane.model.ControlPlaneFlag;
 import dev.runbook.controlplane.model.EtcdAlarms;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.etcd.config.startup.EtcdVersion;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.DefragTempFileCheck;
 import dev.runbook.steps.shared.EtcdAuthChecks;

@@ -3,7 +3,6 @@ package dev.runbook.steps.controlplane;
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
 import dev.runbook.api.action.PluginQuery;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
@@ -18,6 +17,7 @@ import dev.runbook.controlplane.configuration.HostResources;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.etcd.config.MemberConfigException;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import java.util.HashMap;
 import java.util.List;

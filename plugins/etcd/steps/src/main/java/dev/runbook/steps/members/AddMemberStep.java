@@ -1,7 +1,6 @@
 package dev.runbook.steps.members;
 
 import dev.runbook.api.facts.SystemdUnitFacts;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
@@ -23,6 +22,7 @@ import dev.runbook.controlplane.facts.MemberStatusResult.ReachableMemberStatus;
 import dev.runbook.controlplane.model.ControlPlaneFlag;
 import dev.runbook.controlplane.model.EtcdTool;
 import dev.runbook.etcd.config.MemberConfigException;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.steps.rolling.MemberWithOutdatedVersion;
 import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneContext;

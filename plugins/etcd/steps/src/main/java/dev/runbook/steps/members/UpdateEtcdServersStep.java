@@ -1,6 +1,5 @@
 package dev.runbook.steps.members;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.StepExecutionRole;
@@ -15,6 +14,7 @@ import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.StaticPodManifest;
 import dev.runbook.etcd.identity.PeerUrl;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.steps.rolling.RollingRestart;
 import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneComponent;

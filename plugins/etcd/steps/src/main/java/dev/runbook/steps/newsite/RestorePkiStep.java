@@ -5,15 +5,14 @@ import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.TransferAction;
-import dev.runbook.api.model.ArchiveEntryMetadata;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.ControllerFileAccess.LocalFile;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
-import dev.runbook.api.step.LocalFileChecks;
 import dev.runbook.api.step.StepPlan;
+import dev.runbook.backup.bundle.ArchiveEntryMetadata;
 import dev.runbook.backup.bundle.HostFileTarArchive;
 import dev.runbook.controlplane.facts.ManifestDirectory;
 import dev.runbook.controlplane.model.KubeadmFiles;
@@ -71,7 +70,9 @@ public final class RestorePkiStep extends ControlPlaneStep<RestorePkiStep.Parame
 
     @Override
     public List<Problem> checkLocalFiles(Parameters parameters, SnapshotReader snapshots, ControllerFileAccess files) {
-        return files.exists(parameters.from()) ? List.of() : List.of(createMissingArchiveProblem(parameters.from()));
+        return files.exists(parameters.from())
+                ? List.of()
+                : List.of(createMissingArchiveProblem(files, parameters.from()));
     }
 
     @Override
@@ -82,7 +83,7 @@ public final class RestorePkiStep extends ControlPlaneStep<RestorePkiStep.Parame
                 : parameters.from().resolve(context.host() + ".tar");
         var file = files.read(archive);
         if (file.isEmpty()) {
-            return StepPlan.PlanningFailure.createFailure(createMissingArchiveProblem(archive));
+            return StepPlan.PlanningFailure.createFailure(createMissingArchiveProblem(files, archive));
         }
         try {
             return plan(parameters, context, archive, file.get(), ArchiveContents.read(archive));
@@ -121,8 +122,8 @@ public final class RestorePkiStep extends ControlPlaneStep<RestorePkiStep.Parame
                         .toList());
     }
 
-    private static Problem createMissingArchiveProblem(Path path) {
-        return LocalFileChecks.createMissingFileProblem(
+    private static Problem createMissingArchiveProblem(ControllerFileAccess files, Path path) {
+        return files.createUnreadableFileProblem(
                 path,
                 "set the `from` parameter of the `restore-pki` step to an archive, or to a directory that contains"
                         + " HOST.tar for each host");

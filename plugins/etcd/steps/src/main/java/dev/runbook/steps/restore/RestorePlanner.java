@@ -2,7 +2,6 @@ package dev.runbook.steps.restore;
 
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepPlan;
@@ -15,6 +14,7 @@ import dev.runbook.controlplane.step.SnapshotFacts;
 import dev.runbook.etcd.config.startup.EtcdVersion;
 import dev.runbook.etcd.identity.InitialCluster;
 import dev.runbook.etcd.identity.PeerUrl;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.steps.rolling.TargetEtcdVersion;
 import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneContext;

@@ -1,7 +1,6 @@
 package dev.runbook.steps.shared;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.controlplane.action.MaintenanceAction;
@@ -16,6 +15,7 @@ import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.controlplane.model.EtcdTool;
 import dev.runbook.etcd.identity.InitialCluster;
 import dev.runbook.etcd.identity.PeerUrl;
+import dev.runbook.formats.text.CountFormatter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

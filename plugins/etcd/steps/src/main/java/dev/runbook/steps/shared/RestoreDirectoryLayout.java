@@ -2,7 +2,6 @@ package dev.runbook.steps.shared;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
-import dev.runbook.api.model.OnlyCopyMarker;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
@@ -11,6 +10,7 @@ import dev.runbook.controlplane.facts.DataDirectoryFacts;
 import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.controlplane.model.MemberDataLocation;
 import dev.runbook.controlplane.model.RestoredMemberSpec;
+import dev.runbook.transport.OnlyCopyMarker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -7,14 +7,12 @@ import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.TransferAction;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
-import dev.runbook.api.step.LocalFileChecks;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
@@ -30,6 +28,7 @@ import dev.runbook.controlplane.step.SnapshotReader;
 import dev.runbook.etcd.config.startup.EtcdFlagChanges;
 import dev.runbook.etcd.config.startup.EtcdFlags;
 import dev.runbook.etcd.config.startup.EtcdVersion;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.steps.rolling.MemberOperationPlanner;
 import dev.runbook.steps.rolling.MemberWithOutdatedVersion;
 import dev.runbook.steps.rolling.TargetEtcdVersion;
@@ -111,8 +110,7 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
 
     @Override
     public List<Problem> checkLocalFiles(Parameters parameters, SnapshotReader snapshots, ControllerFileAccess files) {
-        return LocalFileChecks.checkReadable(
-                files,
+        return files.checkReadable(
                 parameters.binaries().map(directory -> directory.resolve(ETCD)),
                 "specify the directory into which the etcd release archive was extracted");
     }

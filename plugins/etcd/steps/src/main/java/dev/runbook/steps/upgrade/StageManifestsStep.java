@@ -4,7 +4,6 @@ import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Doc;
@@ -30,6 +29,7 @@ import dev.runbook.etcd.config.MemberConfig;
 import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.StaticPodManifest;
 import dev.runbook.etcd.config.startup.EtcdVersion;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.ControlPlaneStep;

@@ -2,11 +2,11 @@ package dev.runbook.cluster.facts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.startup.EtcdFlagChanges;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.steps.shared.EtcdConfigEditor;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PathAction;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RemoteFileResolver;
@@ -14,6 +13,7 @@ import dev.runbook.controlplane.facts.NewControlPlaneHost;
 import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.runtime.plan.SamplePlans;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package dev.runbook.language.lint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.Repository;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.StepConditions.StepCategory;
 import dev.runbook.controlplane.model.ControlPlaneFlag;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoader;

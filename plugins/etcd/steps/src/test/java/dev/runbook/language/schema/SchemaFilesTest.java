@@ -3,7 +3,7 @@ package dev.runbook.language.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.Repository;
-import dev.runbook.api.step.Catalog;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.RunbookKeywords;
 import java.io.IOException;
 import java.nio.file.Files;

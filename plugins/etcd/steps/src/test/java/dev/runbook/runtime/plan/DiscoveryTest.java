@@ -3,7 +3,6 @@ package dev.runbook.runtime.plan;
 import static dev.runbook.controlplane.facts.FactEdits.editAllHosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.controlplane.facts.ClusterFacts;
@@ -12,6 +11,7 @@ import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberConfigSource;
 import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.formats.text.OutputStyle;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.runtime.text.PlanFormatter;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,13 +2,13 @@ package dev.runbook.runtime.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import dev.runbook.controlplane.facts.FactEdits;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberConfigSource;
 import dev.runbook.controlplane.facts.SampleFacts;
+import dev.runbook.runtime.facts.FileFacts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

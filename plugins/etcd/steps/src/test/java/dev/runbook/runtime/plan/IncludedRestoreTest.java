@@ -3,8 +3,8 @@ package dev.runbook.runtime.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.Repository;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.controlplane.facts.SampleFacts;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.PrerequisiteRunbook;
 import dev.runbook.language.RunbookLoadRequest;

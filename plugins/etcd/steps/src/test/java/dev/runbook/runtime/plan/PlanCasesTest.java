@@ -4,7 +4,6 @@ import static dev.runbook.controlplane.facts.FactEdits.editAllHosts;
 
 import dev.runbook.GoldenFiles;
 import dev.runbook.Repository;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
@@ -16,6 +15,7 @@ import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.controlplane.facts.StartupPrerequisite;
 import dev.runbook.controlplane.model.StartupRequirement;
 import dev.runbook.formats.text.ProblemFormatter;
+import dev.runbook.runtime.facts.FileFacts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package dev.runbook.runtime.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.action.EtcdDataAction;
@@ -12,6 +11,7 @@ import dev.runbook.controlplane.facts.OnDemandFacts;
 import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.controlplane.facts.VersionFacts;
 import dev.runbook.controlplane.step.FollowUpTasks;
+import dev.runbook.runtime.facts.FileFacts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

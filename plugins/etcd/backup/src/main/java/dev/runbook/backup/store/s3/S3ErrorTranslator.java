@@ -1,8 +1,8 @@
 package dev.runbook.backup.store.s3;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.BackupStoreException.FailureKind;
+import dev.runbook.formats.text.CountFormatter;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Instant;

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.LocalBinaries;
 import dev.runbook.api.action.ProbeResult;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
-import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.client.UnreachableMemberDialer;
 import dev.runbook.controlplane.facts.ManifestDirectory;
 import dev.runbook.controlplane.facts.StartupPrerequisite;
 import dev.runbook.etcd.client.TestPki;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.local.LocalTransport;
 import dev.runbook.transport.shell.RemoteShellNode;

@@ -2,7 +2,6 @@ package dev.runbook.controlplane.action.execution;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
@@ -10,6 +9,7 @@ import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.model.ApiServerStorage;
 import dev.runbook.etcd.encryption.EncryptionConfiguration;
 import dev.runbook.etcd.encryption.EncryptionPrefix;
+import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.transport.shell.RemoteShellNode;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,6 @@ package dev.runbook.controlplane.action.execution;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberComparison;
@@ -12,6 +11,7 @@ import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.controlplane.model.ExpectedMemberState;
 import dev.runbook.etcd.config.startup.EtcdVersion;
 import dev.runbook.etcd.metrics.PrometheusMetrics;
+import dev.runbook.formats.text.CountFormatter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

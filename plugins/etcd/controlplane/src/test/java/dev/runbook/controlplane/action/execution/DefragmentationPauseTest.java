@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.controlplane.action.MaintenanceAction;
 import dev.runbook.controlplane.action.MembershipAction.EtcdctlConnection;
 import dev.runbook.controlplane.client.JetcdMemberDialer;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.controlplane.model.EtcdTool;
+import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.factory.NodeFactory;

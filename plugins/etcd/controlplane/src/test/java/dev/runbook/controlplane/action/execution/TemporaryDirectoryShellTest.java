@@ -3,7 +3,7 @@ package dev.runbook.controlplane.action.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.FileAction;
-import dev.runbook.api.model.RemoteTemporaryDirectory;
+import dev.runbook.controlplane.action.RemoteTemporaryDirectory;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
 import dev.runbook.transport.local.LocalShellTestBase;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.runbook.api.model;
+package dev.runbook.transport;
 
 /**
  * The marker of a run's directory on a host that holds the only copy of the data that the run replaced. The host itself

@@ -1,4 +1,4 @@
-package dev.runbook.api.action;
+package dev.runbook.runtime.plan;
 
 /**
  * A planned step that notifies a handler if it changes a host.

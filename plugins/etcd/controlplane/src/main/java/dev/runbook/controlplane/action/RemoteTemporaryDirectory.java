@@ -1,4 +1,4 @@
-package dev.runbook.api.model;
+package dev.runbook.controlplane.action;
 
 /**
  * The temporary directory that a run creates on a host and later deletes. The name contains the run ID, so an instance

@@ -1,5 +1,7 @@
-package dev.runbook.api.model;
+package dev.runbook.backup.bundle;
 
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.PathAttributes;
 import java.util.Optional;
 
 /**

@@ -1,4 +1,4 @@
-package dev.runbook.api.model;
+package dev.runbook.formats.text;
 
 /** Formats a count together with the singular or plural form of a noun. */
 public final class CountFormatter {

@@ -1,4 +1,4 @@
-package dev.runbook.api.facts;
+package dev.runbook.runtime.facts;
 
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Sha256;

@@ -1,5 +1,8 @@
-package dev.runbook.api.model;
+package dev.runbook.formats.text;
 
+import dev.runbook.api.model.SecretMasker;
+import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.SensitiveString;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,9 +13,6 @@ import java.util.stream.Collectors;
 /** The values of a run's secret inputs, by input name. The values exist only in memory. */
 public record Secrets(Map<String, SensitiveString> values) {
     public static final Secrets NONE = new Secrets(Map.of());
-
-    /** The text that replaces a secret in output. */
-    public static final String MASK = "********";
 
     /** The minimum length for masking a line of a multi-line secret. Shorter lines would match unrelated output. */
     private static final int MIN_MASKED_LINE_LENGTH = 4;
@@ -73,11 +73,11 @@ public record Secrets(Map<String, SensitiveString> values) {
                 .toList();
     }
 
-    /** Replaces every secret in the text with {@link #MASK}. */
+    /** Replaces every secret in the text with {@link SecretMasker#MASK}. */
     public String mask(String text) {
         var masked = text;
         for (var secret : listMaskedStrings()) {
-            masked = masked.replace(secret, MASK);
+            masked = masked.replace(secret, SecretMasker.MASK);
         }
         return masked;
     }

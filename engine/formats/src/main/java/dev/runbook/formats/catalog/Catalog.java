@@ -1,9 +1,10 @@
-package dev.runbook.api.step;
+package dev.runbook.formats.catalog;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.model.StoredName;
-import dev.runbook.api.model.StoredNames;
+import dev.runbook.api.step.Plugin;
+import dev.runbook.api.step.StepType;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
-package dev.runbook.api.model;
+package dev.runbook.formats.ssh;
 
+import dev.runbook.api.model.SensitiveString;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

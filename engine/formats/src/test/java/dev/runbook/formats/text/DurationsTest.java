@@ -1,4 +1,4 @@
-package dev.runbook.api.step;
+package dev.runbook.formats.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,6 @@
-package dev.runbook.api.model;
+package dev.runbook.formats.catalog;
 
+import dev.runbook.api.model.StoredName;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
-package dev.runbook.api.action;
+package dev.runbook.transport;
 
+import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.model.StoredName;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
