@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PluginAction;
+import dev.runbook.api.action.RevertAction;
 import dev.runbook.transport.shell.wire.RemoteProcessChannel;
 import java.nio.file.Files;
 import java.util.List;
@@ -95,22 +96,18 @@ class ArchitectureTest {
     /** Safeguards read effects, so that they also apply to the actions of plugins. */
     @Test
     void limitsTheClassesOfTheRuntimeThatNameConcreteActions() {
+        var openInterfaces = Set.of(Action.class.getName(), PluginAction.class.getName(), RevertAction.class.getName());
         var names = ALL.that(resideInAPackage("dev.runbook.runtime..")).stream()
                 .filter(type -> type.getDirectDependenciesFromSelf().stream()
                         .map(Dependency::getTargetClass)
                         .anyMatch(target -> target.isAssignableTo(Action.class)
                                 && target.getPackageName().startsWith("dev.runbook.api")
-                                && !target.isEquivalentTo(Action.class)
-                                && !target.isEquivalentTo(PluginAction.class)))
+                                && !openInterfaces.contains(target.getName())))
                 .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""));
-        assertThat(names)
+        assertThat(names.distinct())
+                .hasSizeLessThanOrEqualTo(5)
                 .containsOnly(
-                        "CommandOutputRegistrar",
-                        "GuardPlanner",
-                        "PlanFormatter",
-                        "RevertCheck",
                         "RevertPathAction",
-                        "RevertPlanBuilder",
                         "RevertScheduler",
                         "RollbackRestartScheduler",
                         "StepRollbackActions",

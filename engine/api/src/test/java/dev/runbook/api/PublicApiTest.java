@@ -3,6 +3,7 @@ package dev.runbook.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.GoldenFiles;
+import dev.runbook.api.model.ConfigurationConventions;
 import dev.runbook.api.step.Plugin;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
@@ -101,6 +102,8 @@ class PublicApiTest {
         var broken = new ArrayList<>(new JarArchiveComparator(comparison)
                 .compare(new JApiCmpArchive(before.toFile(), "before"), new JApiCmpArchive(after.toFile(), "after")));
         broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
+        // This extension interface is internal. It is in the API only because the masking of secrets needs it.
+        broken.removeIf(type -> type.getFullyQualifiedName().equals(ConfigurationConventions.class.getName()));
         var report = Options.newDefault();
         report.setOutputOnlyModifications(true);
         return broken.isEmpty() ? "" : new StdoutOutputGenerator(report, broken).generate();

@@ -1,6 +1,9 @@
 package dev.runbook.language;
 
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.RunTimeText;
 import dev.runbook.language.expression.ExpressionScope;
 import dev.runbook.language.expression.ParameterBindingResult;
 import dev.runbook.language.expression.Template;
@@ -83,6 +86,13 @@ public sealed interface StepWhenCondition
          */
         public record HostTask(
                 String result, Optional<String> guard, String description, Optional<CommandResult> sample) {
+            /** Returns the action that takes the place of a skipped task, and that runs only if the guard has become true. */
+            public static Action createSkipCheck() {
+                return new ControllerEvaluatedAction.Fail(
+                        "the step is still not needed",
+                        RunTimeText.of("the plan has skipped this step, but its condition is true now; plan again"));
+            }
+
             /** Returns the name under which a host stores the result of a command. */
             public static String toFileName(String result) {
                 return "result-task-" + result.substring(result.lastIndexOf('_') + 1);

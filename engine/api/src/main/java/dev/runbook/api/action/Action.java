@@ -28,6 +28,16 @@ public sealed interface Action
     /** Returns a one-line description of the action for plans, progress output and messages. */
     String describe();
 
+    /** Returns the description for a plan, which may add how the action is undone. */
+    default String describeInPlan() {
+        return describe();
+    }
+
+    /** Returns whether the action only prepares or accompanies another change, so that a summary can omit it. */
+    default boolean isAuxiliary() {
+        return hasEffect(Effect.WaitsFor.class) || hasEffect(Effect.RecordsState.class);
+    }
+
     /**
      * Returns how a rollback undoes the action. The strategy is known before the action is executed. By default, an
      * action that changes the host stops a rollback. An undo action is never undone, so it can keep the default.

@@ -31,6 +31,12 @@ public sealed interface FileAction extends Action
     /** Creates a single directory. The parent directory must exist. */
     @StoredName("file.create-directory")
     record CreateDirectory(String path, PathAttributes attributes) implements FileAction {
+
+        @Override
+        public boolean isAuxiliary() {
+            return true;
+        }
+
         @Override
         public List<Effect> effects() {
             return List.of(new Effect.CreatesDirectory(path));
@@ -182,6 +188,12 @@ public sealed interface FileAction extends Action
      */
     @StoredName("file.set-attributes")
     record SetFileAttributes(String path, PathAttributes attributes, Optional<String> labelOf) implements FileAction {
+
+        @Override
+        public boolean isAuxiliary() {
+            return true;
+        }
+
         @Override
         public List<Effect> effects() {
             return List.of(new Effect.ChangesPath(path));

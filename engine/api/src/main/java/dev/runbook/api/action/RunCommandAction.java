@@ -88,6 +88,20 @@ public record RunCommandAction(
     }
 
     @Override
+    public String describeInPlan() {
+        return description.orElseGet(() -> describe()
+                + switch (effect) {
+                    case CommandSideEffect.NoSideEffect() -> "  (read-only)";
+                    case CommandSideEffect.ReversibleSideEffect(var undo) ->
+                        undo.equals(NO_UNDO_COMMAND)
+                                ? "  (undone by restoring the saved files)"
+                                : "  (undone by `" + CommandText.formatCommandLine(undo) + "`)";
+                    case CommandSideEffect.IrreversibleSideEffect _, CommandSideEffect.PermanentSideEffect _ ->
+                        "  (cannot be undone)";
+                });
+    }
+
+    @Override
     public boolean isRepeatableCheck() {
         return !changesHostState();
     }

@@ -112,6 +112,12 @@ public sealed interface SystemdUnitAction extends Action {
     /** Runs {@code systemctl daemon-reload}. A rollback reloads again after it has restored the unit files. */
     @StoredName("unit.reload-all")
     record ReloadUnits(ActionExecutionPhase direction) implements SystemdUnitAction {
+
+        @Override
+        public boolean isAuxiliary() {
+            return true;
+        }
+
         @Override
         public String describe() {
             return "reload the systemd unit files";

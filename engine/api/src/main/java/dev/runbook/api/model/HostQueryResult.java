@@ -1,5 +1,6 @@
 package dev.runbook.api.model;
 
+import dev.runbook.api.action.HostQuery;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,18 +63,7 @@ public sealed interface HostQueryResult {
             long device,
             Optional<String> label,
             Optional<String> sharedInode)
-            implements HostQueryResult {
-        public PathInfo(
-                FileType kind,
-                PathAttributes attributes,
-                long size,
-                Instant modified,
-                boolean mountPoint,
-                long device,
-                Optional<String> label) {
-            this(kind, attributes, size, modified, mountPoint, device, label, Optional.empty());
-        }
-    }
+            implements HostQueryResult {}
 
     /**
      * A path with all symbolic links resolved. {@code readOnlyReason} is present if the user cannot modify the path.

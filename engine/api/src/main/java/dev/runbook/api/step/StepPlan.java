@@ -1,6 +1,7 @@
 package dev.runbook.api.step;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.Problem;
 import java.util.List;
@@ -56,6 +57,17 @@ public sealed interface StepPlan {
 
         public PlannedActions withActions(List<Action> other) {
             return new PlannedActions(other, outputs, notes, diffs, warnings, commits, question);
+        }
+
+        /** Makes the host store the result of the user-defined command under a name, to which the outputs refer. */
+        public PlannedActions withStoredResult(String name, Map<String, Object> allOutputs) {
+            var storing = actions.stream()
+                    .map(action -> action instanceof RunCommandAction command
+                                    && command.options().isPresent()
+                            ? command.withOptions(command.options().get().withResultName(name))
+                            : action)
+                    .toList();
+            return new PlannedActions(storing, allOutputs, notes, diffs, warnings, commits, question);
         }
 
         public static Builder builder() {

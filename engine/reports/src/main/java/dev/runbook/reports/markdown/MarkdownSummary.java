@@ -222,7 +222,7 @@ public final class MarkdownSummary {
         var lines = new ArrayList<String>();
         planned.actions().stream()
                 .filter(action -> action.direction().appliesToNormalRun())
-                .forEach(action -> lines.add("  " + PlanFormatter.describeAction(action)));
+                .forEach(action -> lines.add("  " + action.describeInPlan()));
         planned.notes().forEach(note -> lines.add("  # " + note));
         planned.diffs().forEach(diff -> lines.addAll(UnifiedDiff.render(diff)));
         return lines;

@@ -1,6 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
@@ -26,19 +25,6 @@ final class CommandOutputRegistrar {
                 .filter(StepOutputDeclaration::atRunTime)
                 .forEach(output ->
                         outputs.put(output.name(), new RunTimeExpression.ResultField(host, name, output.name())));
-        var actions = planned.actions().stream()
-                .map(action -> action instanceof RunCommandAction command
-                                && command.options().isPresent()
-                        ? command.withOptions(command.options().get().withResultName(name))
-                        : action)
-                .toList();
-        return new StepPlan.PlannedActions(
-                actions,
-                outputs,
-                planned.notes(),
-                planned.diffs(),
-                planned.warnings(),
-                planned.commits(),
-                planned.question());
+        return planned.withStoredResult(name, outputs);
     }
 }

@@ -1,9 +1,7 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.PredictedHostState;
-import dev.runbook.api.model.RunTimeText;
 import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.language.Step;
 import dev.runbook.language.StepWhenCondition;
@@ -18,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Decides the guards of Ansible tasks as far as the plan can, and leaves the others to the run. */
 final class GuardPlanner {
@@ -107,9 +104,7 @@ final class GuardPlanner {
             // The step is itself a check.
             return new Decision.Open(guard, "");
         }
-        var check = new ControllerEvaluatedAction.Fail(
-                "the step is still not needed",
-                RunTimeText.of("the plan has skipped this step, but its condition is true now; plan again"));
+        var check = HostTask.createSkipCheck();
         return new Decision.Skipped(addGuard(new HostPlan(List.of(check), List.of(), List.of()), guard, note));
     }
 
@@ -118,12 +113,7 @@ final class GuardPlanner {
     }
 
     private static HostPlan addGuard(HostPlan plan, StepGuard guard, String note) {
-        return new HostPlan(
-                plan.actions(),
-                Stream.concat(plan.notes().stream(), Stream.of(note).filter(text -> !text.isEmpty()))
-                        .toList(),
-                plan.diffs(),
-                Optional.of(List.copyOf(guard.results().values())),
-                Optional.of(guard));
+        return plan.withNote(note)
+                .withCondition(Optional.of(List.copyOf(guard.results().values())), Optional.of(guard));
     }
 }

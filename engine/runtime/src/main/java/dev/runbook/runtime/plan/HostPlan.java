@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.stream.Stream;
 
 /**
  * The plan for one step on one host. If the step has no actions there, {@code notes} explains why.
@@ -59,5 +60,15 @@ public record HostPlan(
     /** Returns whether an action notifies the handlers of its step if it changes the host. An upload only prepares a change. */
     public static boolean notifiesHandlers(Action action) {
         return action.hasEffectToUndo() && !action.isTransfer();
+    }
+
+    /** Adds a note, unless the note is empty. */
+    HostPlan withNote(String note) {
+        var all = Stream.concat(notes.stream(), Stream.of(note).filter(text -> !text.isEmpty()));
+        return new HostPlan(actions, all.toList(), diffs, triggers, guard);
+    }
+
+    HostPlan withCondition(Optional<List<HandlerTrigger>> triggers, Optional<StepGuard> guard) {
+        return new HostPlan(actions, notes, diffs, triggers, guard);
     }
 }

@@ -1,13 +1,7 @@
 package dev.runbook.runtime.text;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.PluginAction;
-import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
-import dev.runbook.api.action.SystemdUnitAction;
-import dev.runbook.api.model.CommandText;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import dev.runbook.formats.text.OutputStyle;
@@ -23,16 +17,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Renders a plan in full: every step, every host, and every action with its exact flags. */
-public final class PlanFormatter {
+public record PlanFormatter(OutputStyle style) {
     public static final String COMMIT_NOTE = "the run cannot be rolled back after this step";
 
     public static final String CHECKPOINT_NOTE = "a later failure rolls back only to this point";
-
-    private final OutputStyle style;
-
-    public PlanFormatter(OutputStyle style) {
-        this.style = style;
-    }
 
     /** Returns the title line of a plan, which names the run, the runbook and the hosts. */
     public String renderTitle(Plan plan) {
@@ -91,7 +79,7 @@ public final class PlanFormatter {
     private List<String> renderActionLines(Action action) {
         var lines = new ArrayList<String>();
         if (action.direction().appliesToNormalRun()) {
-            lines.add(renderActionMarker(action) + describeAction(action));
+            lines.add(renderActionMarker(action) + action.describeInPlan());
             // The description of the engine's own actions already contains their command.
             if (action instanceof PluginAction) {
                 action.command().stream()
@@ -103,32 +91,6 @@ public final class PlanFormatter {
             }
         }
         return lines;
-    }
-
-    /** Describes an action. For a command that is shown verbatim, the text also says how the command is undone. */
-    public static String describeAction(Action action) {
-        if (!(action instanceof RunCommandAction command)
-                || command.description().isPresent()) {
-            return action.describe();
-        }
-        return action.describe()
-                + switch (command.effect()) {
-                    case CommandSideEffect.NoSideEffect() -> "  (read-only)";
-                    case CommandSideEffect.ReversibleSideEffect(var undo) ->
-                        undo.equals(RunCommandAction.NO_UNDO_COMMAND)
-                                ? "  (undone by restoring the saved files)"
-                                : "  (undone by `" + CommandText.formatCommandLine(undo) + "`)";
-                    case CommandSideEffect.IrreversibleSideEffect _, CommandSideEffect.PermanentSideEffect _ ->
-                        "  (cannot be undone)";
-                };
-    }
-
-    /** Returns whether an action only prepares or accompanies another change, so that a summary can omit it. */
-    static boolean isAuxiliary(Action action) {
-        return switch (action) {
-            case FileAction.CreateDirectory _, FileAction.SetFileAttributes _, SystemdUnitAction.ReloadUnits _ -> true;
-            case Action _ -> action.hasEffect(Effect.WaitsFor.class) || action.hasEffect(Effect.RecordsState.class);
-        };
     }
 
     private String renderActionMarker(Action action) {

@@ -1,5 +1,6 @@
 package dev.runbook.runtime.text;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.formats.text.CountFormatter;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
  * A serial block is shown once for all its batches, and steps that have nothing to do are only counted.
  * {@link PlanFormatter} shows the full plan.
  */
-public final class PlanSummaryFormatter {
+public record PlanSummaryFormatter(OutputStyle style) {
     /** The maximum length in lines of a new file that the plan summary shows. For longer files, it shows the path. */
     private static final int MAX_NEW_FILE_LINES = 20;
 
@@ -34,12 +35,6 @@ public final class PlanSummaryFormatter {
      * could forge plan output.
      */
     private static final String DIFF_LINE_BREAK = "\0";
-
-    private final OutputStyle style;
-
-    public PlanSummaryFormatter(OutputStyle style) {
-        this.style = style;
-    }
 
     public List<String> renderSteps(Plan plan) {
         var lines = new ArrayList<>(List.of(""));
@@ -210,14 +205,12 @@ public final class PlanSummaryFormatter {
         var forward = planned.actions().stream()
                 .filter(action -> action.direction().appliesToNormalRun())
                 .toList();
-        var changes = forward.stream()
-                .filter(action -> !PlanFormatter.isAuxiliary(action))
-                .toList();
+        var changes = forward.stream().filter(action -> !action.isAuxiliary()).toList();
         // Omit the "edit" action of a file that has a diff, because the diff's heading says the same.
         var edits = planned.diffs().stream().map(diff -> "edit " + diff.path()).toList();
         return Stream.of(
                         (changes.isEmpty() ? forward : changes)
-                                .stream().map(PlanFormatter::describeAction).filter(text -> !edits.contains(text)),
+                                .stream().map(Action::describeInPlan).filter(text -> !edits.contains(text)),
                         planned.diffs().stream().map(PlanSummaryFormatter::renderDiff),
                         planned.notes().stream())
                 .flatMap(lines -> lines);

@@ -109,6 +109,7 @@ record FakeHost(
                                 NOW,
                                 false,
                                 1,
+                                Optional.empty(),
                                 Optional.empty()))
                         .orElseGet(() -> listDirectory(path + "/") instanceof HostQueryResult.NameList
                                 ? new HostQueryResult.PathInfo(
@@ -118,6 +119,7 @@ record FakeHost(
                                         NOW,
                                         false,
                                         1,
+                                        Optional.empty(),
                                         Optional.empty())
                                 : new HostQueryResult.NotFoundResult());
             case HostQuery.FileBlocksQuery _ -> new HostQueryResult.NotFoundResult();

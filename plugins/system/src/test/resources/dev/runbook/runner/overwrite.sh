@@ -1,0 +1,4 @@
+# shellcheck shell=sh
+overwrite_file() {
+    printf %s "$2" >"$1"
+}
