@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 /**
  * Adds a plugin's knowledge to the general reports. A plugin declares its implementation in {@code META-INF/services}.
  * Reports show every action and probe without an extension, so all methods are optional.
+ *
+ * <p>This interface is internal, and may change in any release.
  */
 public interface ReportExtension {
 

@@ -8,6 +8,8 @@ import java.util.List;
 /**
  * An extension that compares a finished plan with the outside world, which the planner and its rules cannot access. No
  * method may change a host.
+ *
+ * <p>This interface is internal, and may change in any release.
  */
 public interface PlanPreflight {
     /** Amends a plan with data that is read from the hosts only if the planned actions make it relevant. */

@@ -6,6 +6,8 @@ import java.util.Optional;
 /**
  * An extension that knows how to return to the state before a committed run of a plugin's steps. The engine can only
  * roll back, so without a strategy no committed run can be reverted.
+ *
+ * <p>This interface is internal, and may change in any release.
  */
 public interface RecoveryStrategy {
     /** Returns whether a run has changed something that this strategy is responsible for. */

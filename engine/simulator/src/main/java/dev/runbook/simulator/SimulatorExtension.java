@@ -10,6 +10,8 @@ import java.util.function.UnaryOperator;
 /**
  * Adds a plugin's services to simulated hosts. Most plugins need only {@link SimulatedHost}. This extension is for
  * services that span hosts, react to changes of files and units, or have faults and invariants of their own.
+ *
+ * <p>This interface is internal, and may change in any release.
  */
 public interface SimulatorExtension {
     /** Creates a model of the services that the facts describe. */

@@ -9,6 +9,8 @@ import java.util.function.Function;
  * Describes the configuration files of a plugin's software, for the safeguards that apply to every runbook. An
  * implementation is declared in {@code META-INF/services} on the class path, because secrets are masked even before
  * external plugins are loaded.
+ *
+ * <p>This interface is internal, and may change in any release.
  */
 public interface ConfigurationConventions {
     /** The implementations on the class path. */

@@ -3,7 +3,11 @@ package dev.runbook.inventory.pattern;
 import dev.runbook.inventory.Inventory;
 import java.util.List;
 
-/** The inventory groups that have a meaning to a plugin. A plugin declares its implementation in {@code META-INF/services}. */
+/**
+ * The inventory groups that have a meaning to a plugin. A plugin declares its implementation in {@code META-INF/services}.
+ *
+ * <p>This interface is internal, and may change in any release.
+ */
 public interface WellKnownGroups {
     /** Returns the group names. A command that has neither a runbook nor a host pattern selects these groups. */
     List<String> names();

@@ -6,7 +6,11 @@ import dev.runbook.api.step.StepType;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The lint rules of a plugin. A plugin declares its implementation in {@code META-INF/services}. */
+/**
+ * The lint rules of a plugin. A plugin declares its implementation in {@code META-INF/services}.
+ *
+ * <p>This interface is internal, and may change in any release.
+ */
 public interface LintRuleSet {
     /** Returns every rule that {@link #check} can report. */
     default List<RunbookLintRule> rules() {

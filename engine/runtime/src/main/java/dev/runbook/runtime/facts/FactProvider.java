@@ -17,6 +17,8 @@ import java.util.Map;
 /**
  * An extension that supplies one type of {@link PluginFacts}. The facts are gathered only if a step needs them. No
  * method may change a host.
+ *
+ * <p>This interface is internal, and may change in any release.
  */
 public interface FactProvider {
     Class<? extends PluginFacts> type();

@@ -19,6 +19,8 @@ import java.util.Optional;
 /**
  * An extension that checks or amends every plan, including the steps of other plugins. The methods are declared in the
  * order in which they are called. A rule has no state. It carries predictions from step to step in the {@link Facts}.
+ *
+ * <p>This interface is internal, and may change in any release.
  */
 public interface PlanRule {
     /** Returns the problems with a runbook's inputs. Called before any host is contacted, if its files are valid. */

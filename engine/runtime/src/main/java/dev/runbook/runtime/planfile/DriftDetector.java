@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * An extension that detects changes since planning to what a plugin's steps depend on. The engine itself checks the runbook, the inventory,
  * the files to upload and the requested paths. The methods must accept plans without the plugin's facts, and must not change a host.
  *
+ * <p>This interface is internal, and may change in any release.
+ *
  * @param <H> the facts of one host that a saved plan stores. Only stored facts are gathered again before the plan is
  *     applied. The fields share one JSON object with {@link LoginFacts} and with the fields of other plugins.
  */

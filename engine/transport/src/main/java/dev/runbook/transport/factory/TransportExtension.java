@@ -4,7 +4,11 @@ import dev.runbook.transport.shell.HostService;
 import dev.runbook.transport.ssh.SshSettings;
 import java.util.List;
 
-/** Adds a plugin's services to every real host. A plugin whose actions are shell calls needs no such extension. */
+/**
+ * Adds a plugin's services to every real host. A plugin whose actions are shell calls needs no such extension.
+ *
+ * <p>This interface is internal, and may change in any release.
+ */
 public interface TransportExtension {
     /** Returns the factories of the services. Must not open any connection. */
     List<HostService.Factory> createServiceFactories(Controller controller);
