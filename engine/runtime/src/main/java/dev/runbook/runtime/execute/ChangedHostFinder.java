@@ -5,7 +5,6 @@ import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.RunState.ActionStatus;
 import dev.runbook.runtime.journal.StepState;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** Finds the hosts that a run changed before its last checkpoint. */
 public final class ChangedHostFinder {
@@ -21,10 +20,7 @@ public final class ChangedHostFinder {
     }
 
     private static boolean hasChanged(StepState step, String host) {
-        var actions = step.actionsOn(host);
-        return IntStream.range(0, actions.size())
-                .anyMatch(index -> actions.get(index).changesHostState()
-                        && actions.get(index).direction().appliesToNormalRun()
-                        && step.status(host, index) == ActionStatus.DONE);
+        return step.hasAction(
+                host, (action, status) -> StaleCheckFinder.isChange(action) && status == ActionStatus.DONE);
     }
 }

@@ -72,22 +72,15 @@ final class DeferredRestartSelector {
 
     /** An undo replaces the status of a failed action, so a resumed rollback knows it by the actions that never followed. */
     private static boolean hasFailed(StepState step, String host) {
-        var actions = step.actionsOn(host);
-        return IntStream.range(0, actions.size()).anyMatch(index -> switch (step.status(host, index)) {
-            case FAILED, IN_DOUBT -> true;
-            case NOT_STARTED -> actions.get(index).direction().appliesToNormalRun();
-            case DONE, ALREADY_DONE, UNDONE -> false;
-        });
+        return step.hasAction(
+                host,
+                (action, status) -> status.isUnresolved()
+                        || (status == ActionStatus.NOT_STARTED
+                                && action.direction().appliesToNormalRun()));
     }
 
     private static boolean hasChangedHost(StepState step, String host) {
-        var actions = step.actionsOn(host);
-        return IntStream.range(0, actions.size())
-                .anyMatch(index -> actions.get(index).hasEffectToUndo()
-                        && switch (step.status(host, index)) {
-                            case DONE, FAILED, IN_DOUBT, UNDONE -> true;
-                            case ALREADY_DONE, NOT_STARTED -> false;
-                        });
+        return step.hasAction(host, (action, status) -> action.hasEffectToUndo() && status.hasEverBegun());
     }
 
     /**

@@ -82,9 +82,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                 if (started.status(host, index) == ActionStatus.IN_DOUBT) {
                     return List.of();
                 }
-                if (started.status(host, index).hasBegun()
-                        && action.changesHostState()
-                        && action.direction().appliesToNormalRun()) {
+                if (started.status(host, index).hasBegun() && StaleCheckFinder.isChange(action)) {
                     changes.add(action);
                 }
             }
@@ -153,19 +151,14 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
      * those edits, and would hide them from the retry that follows.
      */
     void rememberEdits(Set<String> hosts) {
-        NodeSet.runInParallel(hosts, host -> {
-            try {
-                var paths = findEdits(host, findProgress(host)).stream()
-                        .map(Edit::path)
-                        .toList();
-                if (!paths.isEmpty()) {
-                    fleet.node(host).writeRunFile(claim, EDITS_FILE, String.join("\n", describeContents(host, paths)));
-                }
-                return true;
-            } catch (NodeUnreachableException e) {
-                // The rollback reports the host, and then changes nothing there that could hide an edit.
-                return false;
+        // The rollback reports an unreachable host, and then changes nothing there that could hide an edit.
+        var _ = ReachableHosts.query(hosts, host -> {
+            var paths =
+                    findEdits(host, findProgress(host)).stream().map(Edit::path).toList();
+            if (!paths.isEmpty()) {
+                fleet.node(host).writeRunFile(claim, EDITS_FILE, String.join("\n", describeContents(host, paths)));
             }
+            return Optional.of(paths);
         });
     }
 
@@ -344,7 +337,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
             for (int index = 0; index < actions.size(); index++) {
                 var action = actions.get(index);
                 var status = started == null ? ActionStatus.NOT_STARTED : started.status(host, index);
-                if ((status.hasBegun() || status == ActionStatus.UNDONE) && action.changesHostState()) {
+                if (status.hasEverBegun() && action.changesHostState()) {
                     unrecorded.add(action);
                 }
                 // An action that failed or has no result runs again. A retry repeats all actions after the checkpoint.

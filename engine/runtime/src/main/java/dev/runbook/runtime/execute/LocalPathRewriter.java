@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 
 /**
  * Rewrites the local file paths of a run that continues on a different machine.
@@ -45,31 +44,19 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
                         intended.name(),
                         intended.type(),
                         intended.roles(),
-                        mapActions(intended.actions(), this::rewriteLocalPaths));
+                        rewriteLocalPaths(intended.actions()));
             case RunEvent other -> other;
         };
     }
 
     private RunPlan.Step rewriteLocalPaths(RunPlan.Step step) {
-        return new RunPlan.Step(
-                step.index(),
-                step.name(),
-                step.type(),
-                step.roles(),
-                mapActions(step.actions(), this::rewriteLocalPaths),
-                step.commits(),
-                step.rollsBack(),
-                step.question(),
-                step.barrier(),
-                step.triggers(),
-                step.guards());
+        return step.withContent(step.name(), rewriteLocalPaths(step.actions()), step.question());
     }
 
-    private static Map<String, List<Action>> mapActions(
-            Map<String, List<Action>> actions, UnaryOperator<Action> change) {
-        var changed = new TreeMap<String, List<Action>>();
-        actions.forEach(
-                (host, list) -> changed.put(host, list.stream().map(change).toList()));
+    private Map<String, List<Action>> rewriteLocalPaths(Map<String, List<Action>> actions) {
+        var changed = new TreeMap<>(actions);
+        changed.replaceAll(
+                (_, list) -> list.stream().map(this::rewriteLocalPaths).toList());
         return changed;
     }
 

@@ -164,12 +164,7 @@ final class PlanStepExecutor {
             var cause = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE
                     ? failures.values().iterator().next()
                     : new StopCause.StopRequested("interrupted during " + describeStep(step));
-            boolean stop =
-                    interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW || !step.rollsBack();
-            return Optional.of(
-                    stop
-                            ? new ExecutionResult.FinishedResult(new RunOutcome.InterruptedOutcome(cause))
-                            : new ExecutionResult.RollbackRequiredResult(cause));
+            return Optional.of(stopOrRollBack(step, cause, false));
         }
         if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW) {
             // The user cancelled the actions, so do not report them as failures that need manual repair.
@@ -246,6 +241,10 @@ final class PlanStepExecutor {
                 interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE
                         ? describeStep(step) + " was not confirmed"
                         : "interrupted during " + describeStep(step));
+        return stopOrRollBack(step, cause, committed);
+    }
+
+    private ExecutionResult stopOrRollBack(RunPlan.Step step, StopCause cause, boolean committed) {
         boolean stop = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
                 || committed
                 || !step.rollsBack();

@@ -18,26 +18,11 @@ public final class RetainedDirectoryFinder {
     public static Map<String, List<String>> findRetainedDirectories(List<RunEvent> events) {
         var retained = new TreeMap<String, SortedSet<String>>();
         for (var event : events) {
-            switch (event) {
-                // A resumed run writes another start event, which must not reset the directories collected so far.
-                case RunEvent.RunBegan began ->
-                    began.hosts().forEach(host -> retained.putIfAbsent(host, new TreeSet<>()));
-                case RunEvent.RunPlanned planned ->
-                    planned.plan().steps().forEach(step -> collectDirectories(retained, findRunId(events), step));
-                case RunEvent.StepIntended _,
-                        RunEvent.ActionEnded _,
-                        RunEvent.StepResumed _,
-                        RunEvent.InDoubtResolved _,
-                        RunEvent.StepEnded _,
-                        RunEvent.StepsReleased _,
-                        RunEvent.StepsWithdrawn _,
-                        RunEvent.CommitBegan _,
-                        RunEvent.RunCommitted _,
-                        RunEvent.RollbackBegan _,
-                        RunEvent.RetryBegan _,
-                        RunEvent.StepUndoBegan _,
-                        RunEvent.UndoEnded _,
-                        RunEvent.RunEnded _ -> {}
+            // A resumed run writes another start event, which must not reset the directories collected so far.
+            if (event instanceof RunEvent.RunBegan began) {
+                began.hosts().forEach(host -> retained.putIfAbsent(host, new TreeSet<>()));
+            } else if (event instanceof RunEvent.RunPlanned planned) {
+                planned.plan().steps().forEach(step -> collectDirectories(retained, findRunId(events), step));
             }
         }
         var outermost = new TreeMap<String, List<String>>();

@@ -13,14 +13,8 @@ import java.util.Optional;
  * Checks whether a run can still be rolled back. The check runs before anything is undone, so that hosts do not end up
  * in a mix of old and new states.
  */
-final class RollbackPrecheck {
+record RollbackPrecheck(NodeSet fleet) {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
-
-    private final NodeSet fleet;
-
-    RollbackPrecheck(NodeSet fleet) {
-        this.fleet = fleet;
-    }
 
     boolean canRollBack(RunState state) {
         return findRollbackBlocker(state).isEmpty();

@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -209,11 +208,8 @@ final class RollbackRunner {
     }
 
     private static boolean hasUnfinishedReboot(StepState step, String host) {
-        var actions = step.actionsOn(host);
-        return IntStream.range(0, actions.size())
-                .anyMatch(index -> actions.get(index).hasEffect(Effect.RebootsHost.class)
-                        && (step.status(host, index) == ActionStatus.FAILED
-                                || step.status(host, index) == ActionStatus.IN_DOUBT));
+        return step.hasAction(
+                host, (action, status) -> action.hasEffect(Effect.RebootsHost.class) && status.isUnresolved());
     }
 
     private static RunOutcome.UnresolvedAction toUnresolvedReboot(StepState step, String host, String reason) {

@@ -10,7 +10,6 @@ import dev.runbook.transport.NodeLockResult;
 import dev.runbook.transport.NodeSet;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,7 +104,6 @@ final class RunLockManager {
             synchronized (rejected) {
                 claimResult.ifPresent(rejected::add);
             }
-            return Optional.empty();
         });
         unavailable.forEach(left -> unclaimedHosts.put(left.host(), left));
         var result = new LockAcquisitionResult(rejected, unavailable);
@@ -128,22 +126,10 @@ final class RunLockManager {
 
     /** Retries locking the given hosts and returns those that are now locked. */
     Set<String> retryAcquire(Collection<String> hosts) {
-        var acquired = new TreeSet<String>();
-        NodeSet.runInParallel(hosts, host -> {
-                    try {
-                        return lockHost(host, 0, Optional.empty()).isEmpty();
-                    } catch (NodeUnreachableException e) {
-                        // The host is still unreachable, so the recorded reason still applies.
-                        return false;
-                    }
-                })
-                .forEach((host, claimed) -> {
-                    if (claimed) {
-                        unclaimedHosts.remove(host);
-                        acquired.add(host);
-                    }
-                });
-        return acquired;
+        var acquired = ReachableHosts.query(
+                hosts, host -> lockHost(host, 0, Optional.empty()).isEmpty() ? Optional.of(host) : Optional.empty());
+        unclaimedHosts.keySet().removeAll(acquired.keySet());
+        return new TreeSet<>(acquired.keySet());
     }
 
     private Optional<RunOutcome.UnresolvedAction> lockHost(
@@ -216,7 +202,6 @@ final class RunLockManager {
         return runOnAllHosts(host -> {
             var text = files.apply(host);
             fleet.node(host).writeRunFile(claim, text.name(), text.text());
-            return Optional.empty();
         });
     }
 
@@ -226,16 +211,12 @@ final class RunLockManager {
             if (!unclaimedHosts.containsKey(host)) {
                 fleet.node(host).appendJournalNote(claim, note);
             }
-            return Optional.empty();
         });
     }
 
     /** Acknowledges any host reboots so far, so that they do not trigger a rollback. Returns the failures. */
     List<RunOutcome.UnresolvedAction> acknowledgeReboots() {
-        return runOnAllHosts(host -> {
-            fleet.node(host).acknowledgeReboot(claim);
-            return Optional.empty();
-        });
+        return runOnAllHosts(host -> fleet.node(host).acknowledgeReboot(claim));
     }
 
     /** Reads this run's journal from each reachable host. */
@@ -244,21 +225,12 @@ final class RunLockManager {
     }
 
     Map<String, NodeJournal> readJournals(Collection<String> hosts) {
-        var journals = new LinkedHashMap<String, NodeJournal>();
-        NodeSet.runInParallel(hosts, host -> {
-                    try {
-                        // Do not read the journal on localhost, because it has no records from other machines that
-                        // executed this run earlier.
-                        return fleet.node(host).hasPersistentLockAndJournal()
-                                ? Optional.of(fleet.node(host).readJournal(claim.run()))
-                                : Optional.<NodeJournal>empty();
-                    } catch (NodeUnreachableException e) {
-                        // The next request to this host will also fail and will report the error.
-                        return Optional.<NodeJournal>empty();
-                    }
-                })
-                .forEach((host, journal) -> journal.ifPresent(nodeJournal -> journals.put(host, nodeJournal)));
-        return journals;
+        // The journal on localhost has no records from other machines that executed this run earlier.
+        return ReachableHosts.query(
+                hosts,
+                host -> fleet.node(host).hasPersistentLockAndJournal()
+                        ? Optional.of(fleet.node(host).readJournal(claim.run()))
+                        : Optional.empty());
     }
 
     /**
@@ -280,29 +252,24 @@ final class RunLockManager {
     }
 
     private interface HostOperation {
-        Optional<RunOutcome.UnresolvedAction> runOn(String host) throws NodeUnreachableException;
+        void runOn(String host) throws NodeUnreachableException;
     }
 
     private List<RunOutcome.UnresolvedAction> runOnAllHosts(HostOperation operation) {
-        var failures = new ArrayList<RunOutcome.UnresolvedAction>();
-        NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
-                    try {
-                        return operation.runOn(host);
-                    } catch (NodeUnreachableException e) {
-                        return Optional.of(
-                                createLockFailure(host, e.formatMessageWithoutHost(host) + "; " + e.advice()));
-                    }
-                })
-                .forEach((_, failure) -> failure.ifPresent(failures::add));
-        return failures;
+        var failures = NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
+            try {
+                operation.runOn(host);
+                return Optional.<RunOutcome.UnresolvedAction>empty();
+            } catch (NodeUnreachableException e) {
+                return Optional.of(createLockFailure(host, e.formatMessageWithoutHost(host) + "; " + e.advice()));
+            }
+        });
+        return failures.values().stream().flatMap(Optional::stream).toList();
     }
 
     /** Releases the host locks that a crashed process left behind after a finished run, and returns the failures. */
     List<RunOutcome.UnresolvedAction> releaseLeftoverLocks() {
-        return runOnAllHosts(host -> {
-            forceReleaseLock(host);
-            return Optional.empty();
-        });
+        return runOnAllHosts(this::forceReleaseLock);
     }
 
     /** Releases this run's lock on a host, regardless of which process holds it. */
@@ -318,22 +285,14 @@ final class RunLockManager {
 
     /** Releases the host locks of this process. A host that does not respond stays in {@link #lockedHosts}. */
     void release() {
-        NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
-                    try {
-                        if (unclaimedHosts.containsKey(host)) {
-                            forceReleaseLock(host);
-                        } else {
-                            fleet.node(host).releaseLock(claim);
-                        }
-                        return true;
-                    } catch (NodeUnreachableException e) {
-                        return false;
-                    }
-                })
-                .forEach((host, released) -> {
-                    if (released) {
-                        locked.remove(host);
-                    }
-                });
+        var released = ReachableHosts.query(fleet.nodes().keySet(), host -> {
+            if (unclaimedHosts.containsKey(host)) {
+                forceReleaseLock(host);
+            } else {
+                fleet.node(host).releaseLock(claim);
+            }
+            return Optional.of(host);
+        });
+        locked.removeAll(released.keySet());
     }
 }

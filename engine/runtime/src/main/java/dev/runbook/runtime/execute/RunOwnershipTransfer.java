@@ -265,17 +265,7 @@ public final class RunOwnershipTransfer {
     }
 
     private static Map<String, HostPlanFile> readPlanFiles(NodeSet fleet, String run) {
-        var files = new LinkedHashMap<String, HostPlanFile>();
-        NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
-                    try {
-                        return readPlanFile(fleet.node(host), run);
-                    } catch (NodeUnreachableException e) {
-                        // The attempt to lock this host reports the same error.
-                        return Optional.<HostPlanFile>empty();
-                    }
-                })
-                .forEach((host, file) -> file.ifPresent(found -> files.put(host, found)));
-        return files;
+        return ReachableHosts.query(fleet.nodes().keySet(), host -> readPlanFile(fleet.node(host), run));
     }
 
     private static RunOutcome.UnresolvedAction createTamperingFailure(String host, String reason) {

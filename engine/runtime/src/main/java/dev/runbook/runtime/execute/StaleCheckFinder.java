@@ -92,15 +92,10 @@ final class StaleCheckFinder {
 
     private static boolean hasBegunChange(StepState step) {
         return step.actions().keySet().stream()
-                .anyMatch(host -> IntStream.range(0, step.actionsOn(host).size())
-                        .anyMatch(index -> isChange(step.actionsOn(host).get(index))
-                                && switch (step.status(host, index)) {
-                                    case DONE, FAILED, IN_DOUBT, UNDONE -> true;
-                                    case ALREADY_DONE, NOT_STARTED -> false;
-                                }));
+                .anyMatch(host -> step.hasAction(host, (action, status) -> isChange(action) && status.hasEverBegun()));
     }
 
-    private static boolean isChange(Action action) {
+    static boolean isChange(Action action) {
         return action.changesHostState() && action.direction().appliesToNormalRun();
     }
 

@@ -188,15 +188,8 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
      */
     private static boolean hasLaterActionChangedHost(StepState step, String host, int index) {
         var actions = step.actionsOn(host);
-        for (int later = index + 1; later < actions.size(); later++) {
-            boolean executedByThisRun = switch (step.status(host, later)) {
-                case ALREADY_DONE, NOT_STARTED -> false;
-                case DONE, FAILED, IN_DOUBT, UNDONE -> true;
-            };
-            if (executedByThisRun && actions.get(later).hasEffectToUndo()) {
-                return true;
-            }
-        }
-        return false;
+        return IntStream.range(index + 1, actions.size())
+                .anyMatch(later -> step.status(host, later).hasEverBegun()
+                        && actions.get(later).hasEffectToUndo());
     }
 }

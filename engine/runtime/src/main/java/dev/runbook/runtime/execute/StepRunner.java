@@ -24,28 +24,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Executes pending actions on all of their hosts in parallel. */
-final class StepRunner {
+record StepRunner(
+        NodeSet fleet, RunEventRecorder log, Clock clock, RunCancellationSignal interrupt, String run, long epoch) {
     /** The maximum number of times that the actions on a host are retried after the connection to the host is lost. */
     private static final int MAX_RETRIES = 2;
 
     static final String RECONNECTING_MESSAGE = "lost the connection to the host; reconnecting";
-
-    private final NodeSet fleet;
-    private final RunEventRecorder log;
-    private final Clock clock;
-    private final RunCancellationSignal interrupt;
-    private final String run;
-    private final long epoch;
-
-    StepRunner(
-            NodeSet fleet, RunEventRecorder log, Clock clock, RunCancellationSignal interrupt, String run, long epoch) {
-        this.fleet = fleet;
-        this.log = log;
-        this.clock = clock;
-        this.interrupt = interrupt;
-        this.run = run;
-        this.epoch = epoch;
-    }
 
     /** Specifies how a failure on one host affects the other hosts. */
     enum FailureScope {
@@ -292,14 +276,8 @@ final class StepRunner {
     }
 
     static Optional<OperationFailure> extractFailure(ActionResult result) {
-        return switch (result) {
-            case ActionResult.SuccessResult _, ActionResult.UnchangedResult _ -> Optional.empty();
-            case ActionResult.PreconditionFailedResult refused -> Optional.of(refused.failure());
-            case ActionResult.UndeliveredResult barred -> Optional.of(barred.failure());
-            case ActionResult.LockLostResult fenced -> Optional.of(fenced.failure());
-            case ActionResult.FailedResult failed -> Optional.of(failed.failure());
-            case ActionResult.UnknownOutcomeResult inDoubt -> Optional.of(inDoubt.failure());
-            case ActionResult.NotStartedResult _ -> Optional.of(OperationFailure.of("the action was not started"));
-        };
+        return result instanceof ActionResult.NotStartedResult
+                ? Optional.of(OperationFailure.of("the action was not started"))
+                : result.findFailure();
     }
 }

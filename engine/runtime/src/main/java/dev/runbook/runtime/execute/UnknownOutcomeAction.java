@@ -3,10 +3,9 @@ package dev.runbook.runtime.execute;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.runtime.journal.RunState;
-import dev.runbook.runtime.journal.RunState.ActionStatus;
-import dev.runbook.runtime.journal.StepState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 
 /**
  * A command that was interrupted and is not safe to repeat. The user must determine whether it completed.
@@ -20,40 +19,24 @@ public record UnknownOutcomeAction(int step, String stepName, String host, int i
     /** Returns the commands with an unknown outcome that prevent a run from resuming. */
     static List<UnknownOutcomeAction> findAll(RunState state, NodeJournalReconciler nodeJournals) {
         var inDoubtActions = new ArrayList<UnknownOutcomeAction>();
-        state.undoableSteps()
-                .forEach((number, step) -> step.actions().keySet().stream()
-                        .sorted()
-                        .forEach(host -> collectForHost(inDoubtActions, number, step, host, nodeJournals)));
-        return inDoubtActions;
-    }
-
-    private static void collectForHost(
-            List<UnknownOutcomeAction> inDoubtActions,
-            int number,
-            StepState step,
-            String host,
-            NodeJournalReconciler nodeJournals) {
-        var actions = step.actionsOn(host);
-        for (int index = 0; index < actions.size(); index++) {
-            var program = actions.get(index);
-            if (program.streamEffects(Effect.RunsCommand.class).anyMatch(run -> !run.isRepeatable())
-                    && isUnresolved(step.status(host, index))
-                    && nodeJournals
-                            .findRunningCommand(
-                                    host,
-                                    ActionSequenceNumbers.computeActionSequenceNumber(number, actions, index),
-                                    program)
-                            .isEmpty()) {
-                inDoubtActions.add(new UnknownOutcomeAction(number, step.name(), host, index, program));
+        state.undoableSteps().forEach((number, step) -> {
+            for (var host : new TreeSet<>(step.actions().keySet())) {
+                var actions = step.actionsOn(host);
+                for (int index = 0; index < actions.size(); index++) {
+                    var program = actions.get(index);
+                    if (program.streamEffects(Effect.RunsCommand.class).anyMatch(run -> !run.isRepeatable())
+                            && step.status(host, index).isUnresolved()) {
+                        long sequence = ActionSequenceNumbers.computeActionSequenceNumber(number, actions, index);
+                        if (nodeJournals
+                                .findRunningCommand(host, sequence, program)
+                                .isEmpty()) {
+                            inDoubtActions.add(new UnknownOutcomeAction(number, step.name(), host, index, program));
+                        }
+                    }
+                }
             }
-        }
-    }
-
-    private static boolean isUnresolved(ActionStatus status) {
-        return switch (status) {
-            case IN_DOUBT, FAILED -> true;
-            case DONE, ALREADY_DONE, NOT_STARTED, UNDONE -> false;
-        };
+        });
+        return inDoubtActions;
     }
 
     boolean isResolvedBy(UserDecision decision) {

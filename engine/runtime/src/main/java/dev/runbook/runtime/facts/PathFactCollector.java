@@ -47,7 +47,10 @@ public final class PathFactCollector {
      * @param requested the requests, by host
      */
     public static Facts addPathFacts(Facts facts, NodeSet fleet, Map<String, List<FactRequest.PathRequest>> requested) {
-        return facts.withPaths(inspectPathsOnHosts(fleet, requested));
+        var byHost = NodeSet.runInParallel(
+                new TreeSet<>(requested.keySet()),
+                host -> inspectPathsOnHost(fleet.node(host), requested.getOrDefault(host, List.of())));
+        return facts.withPaths(byHost.values().stream().flatMap(List::stream).toList());
     }
 
     /** Returns the inspected files and directories that have changed on the hosts since the facts were gathered. */
@@ -88,14 +91,6 @@ public final class PathFactCollector {
                             || !found.readOnlyReason().equals(old.readOnlyReason());
                 })
                 .toList();
-    }
-
-    private static List<InspectedPath> inspectPathsOnHosts(
-            NodeSet fleet, Map<String, List<FactRequest.PathRequest>> requests) {
-        var byHost = NodeSet.runInParallel(
-                new TreeSet<>(requests.keySet()),
-                host -> inspectPathsOnHost(fleet.node(host), requests.getOrDefault(host, List.of())));
-        return byHost.values().stream().flatMap(List::stream).toList();
     }
 
     /** Inspects the requested paths, and repeats the search for as long as it finds further symbolic links. */

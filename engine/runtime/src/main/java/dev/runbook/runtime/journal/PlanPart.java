@@ -136,7 +136,7 @@ record PlanPart(
                     .map(prompt -> new ConfirmationPrompt(
                             "The question of step " + (step.index() + 1) + " is not available. See the runbook.",
                             prompt.limit()));
-            steps.add(withContent(step, step.type(), actions, question));
+            steps.add(step.withContent(step.type(), actions, question));
         }
         return new RunPlanned(planned.at(), new RunPlan(steps), Optional.empty());
     }
@@ -178,7 +178,7 @@ record PlanPart(
                 actions.putAll(content.actions());
                 question = content.question().isPresent() ? content.question() : question;
             }
-            steps.add(withContent(step, name, actions, question));
+            steps.add(step.withContent(name, actions, question));
         }
         var review = new PlanReview(
                 parts.stream()
@@ -187,21 +187,5 @@ record PlanPart(
                         .toList(),
                 parts.stream().flatMap(part -> part.review.warnings().stream()).toList());
         return new RunPlanned(outline.at(), new RunPlan(steps), Optional.of(review), missing);
-    }
-
-    private static RunPlan.Step withContent(
-            RunPlan.Step step, String name, Map<String, List<Action>> actions, Optional<ConfirmationPrompt> question) {
-        return new RunPlan.Step(
-                step.index(),
-                name,
-                step.type(),
-                step.roles(),
-                actions,
-                step.commits(),
-                step.rollsBack(),
-                question,
-                step.barrier(),
-                step.triggers(),
-                step.guards());
     }
 }

@@ -95,6 +95,11 @@ public record RunPlan(List<Step> steps) {
             return triggers.orElse(Map.of()).getOrDefault(host, List.of());
         }
 
+        /** Returns a copy with the given parts, which are those that a host stores only for itself. */
+        public Step withContent(String name, Map<String, List<Action>> actions, Optional<ConfirmationPrompt> question) {
+            return new Step(index, name, type, roles, actions, commits, rollsBack, question, barrier, triggers, guards);
+        }
+
         public List<Action> actionsOn(String host) {
             return actions.getOrDefault(host, List.of());
         }

@@ -63,6 +63,16 @@ public record RunState(
                 case ALREADY_DONE, NOT_STARTED, UNDONE -> false;
             };
         }
+
+        /** Returns whether the run may have executed the action, even if it has since been undone. */
+        public boolean hasEverBegun() {
+            return hasBegun() || this == UNDONE;
+        }
+
+        /** Returns whether the action has begun without being known to have succeeded. */
+        public boolean isUnresolved() {
+            return this == FAILED || this == IN_DOUBT;
+        }
     }
 
     public RunState {

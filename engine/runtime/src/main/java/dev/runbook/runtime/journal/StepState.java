@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 
 /**
  * The state of one step on its hosts, according to the journal.
@@ -50,12 +52,12 @@ public record StepState(
     }
 
     public List<Action> actionsOn(String host) {
-        return Optional.ofNullable(actions.get(host)).orElse(List.of());
+        return actions.getOrDefault(host, List.of());
     }
 
     /** Returns whether an earlier process may have undone the action but stopped before recording the result. */
     public boolean isUndoOutcomeUnknown(String host, int index) {
-        return Optional.ofNullable(undoing.get(host)).orElse(Set.of()).contains(index);
+        return undoing.getOrDefault(host, Set.of()).contains(index);
     }
 
     public StepState withStatus(String host, int index, ActionStatus status) {
@@ -95,11 +97,17 @@ public record StepState(
         if (result instanceof ActionResult.UnknownOutcomeResult) {
             return this;
         }
-        var pending = new TreeSet<>(Optional.ofNullable(undoing.get(host)).orElse(Set.of()));
+        var pending = new TreeSet<>(undoing.getOrDefault(host, Set.of()));
         pending.remove(index);
         var next = new TreeMap<>(undoing);
         next.put(host, pending);
         var updated = new StepState(name, type, roles, actions, statuses, next);
         return result.succeeded() ? updated.withStatus(host, index, ActionStatus.UNDONE) : updated;
+    }
+
+    /** Returns whether any action on a host satisfies a condition on the action and its status. */
+    public boolean hasAction(String host, BiPredicate<Action, ActionStatus> condition) {
+        return IntStream.range(0, actionsOn(host).size())
+                .anyMatch(index -> condition.test(actionsOn(host).get(index), status(host, index)));
     }
 }

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Tracks which planned changes notify which handler on which host. */
 final class NotificationTracker {
@@ -76,14 +75,8 @@ final class NotificationTracker {
         var note = certain.isEmpty()
                 ? "runs only if " + describe(causes, " or ") + " changes something"
                 : "notified by " + describe(certain, " and ");
-        return new HostPlan(
-                plan.actions(),
-                Stream.concat(plan.notes().stream(), Stream.of(note)).toList(),
-                plan.diffs(),
-                certain.isEmpty()
-                        ? Optional.of(causes.stream().map(Change::trigger).toList())
-                        : Optional.empty(),
-                Optional.empty());
+        var triggers = Optional.of(causes.stream().map(Change::trigger).toList());
+        return plan.withNote(note).withCondition(triggers.filter(_ -> certain.isEmpty()), Optional.empty());
     }
 
     private static String describe(List<Change> changes, String conjunction) {

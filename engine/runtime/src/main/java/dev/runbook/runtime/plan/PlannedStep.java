@@ -120,14 +120,7 @@ public record PlannedStep(
 
     PlannedStep withNote(String host, String note) {
         var changed = new LinkedHashMap<>(hosts);
-        changed.computeIfPresent(
-                host,
-                (_, plan) -> new HostPlan(
-                        plan.actions(),
-                        Stream.concat(plan.notes().stream(), Stream.of(note)).toList(),
-                        plan.diffs(),
-                        plan.triggers(),
-                        plan.guard()));
+        changed.computeIfPresent(host, (_, plan) -> plan.withNote(note));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 

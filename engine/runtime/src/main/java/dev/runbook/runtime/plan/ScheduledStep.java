@@ -31,15 +31,6 @@ record ScheduledStep(
         String name,
         Set<StepExecutionRole> roles,
         Optional<SerialOrigin> serial) {
-    private ScheduledStep(
-            int position,
-            Step step,
-            List<InventoryHost> hosts,
-            Optional<InventoryHost> delegate,
-            String name,
-            Set<StepExecutionRole> roles) {
-        this(position, step, hosts, delegate, name, roles, Optional.empty());
-    }
 
     private ScheduledStep inBatch(int block, List<String> batch) {
         var origin = new SerialOrigin(
@@ -127,12 +118,13 @@ record ScheduledStep(
             roles.add(StepExecutionRole.DELEGATED);
         }
         if (delegate.isEmpty()) {
-            return List.of(new ScheduledStep(position, step, hosts, delegate, step.name() + batchSuffix, roles));
+            return List.of(new ScheduledStep(
+                    position, step, hosts, delegate, step.name() + batchSuffix, roles, Optional.empty()));
         }
         var delegation = describeDelegation(delegate.get());
         if (step.runOnce()) {
-            return List.of(
-                    new ScheduledStep(position, step, hosts, delegate, step.name() + batchSuffix + delegation, roles));
+            return List.of(new ScheduledStep(
+                    position, step, hosts, delegate, step.name() + batchSuffix + delegation, roles, Optional.empty()));
         }
         return hosts.stream()
                 .map(host -> new ScheduledStep(
@@ -141,7 +133,8 @@ record ScheduledStep(
                         List.of(host),
                         delegate,
                         step.name() + " [" + host.name() + "]" + delegation,
-                        roles))
+                        roles,
+                        Optional.empty()))
                 .toList();
     }
 }

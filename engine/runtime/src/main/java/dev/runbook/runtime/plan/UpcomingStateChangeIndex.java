@@ -13,12 +13,7 @@ import java.util.Set;
  * Records, for each step, the states into which later steps put each host. Steps with a
  * {@code when} clause and handlers are ignored. Consecutive steps with identical entries share one map to save memory.
  */
-final class UpcomingStateChangeIndex {
-    private final List<Map<String, Set<HostStateFlag>>> afterStep;
-
-    private UpcomingStateChangeIndex(List<Map<String, Set<HostStateFlag>>> afterStep) {
-        this.afterStep = afterStep;
-    }
+record UpcomingStateChangeIndex(List<Map<String, Set<HostStateFlag>>> afterStep) {
 
     static UpcomingStateChangeIndex buildForRunbook(RunbookLoadResult.LoadedRunbook loaded) {
         var inReverseOrder = new ArrayList<Map<String, Set<HostStateFlag>>>();
