@@ -1,9 +1,10 @@
 package dev.runbook.api.action;
 
 import dev.runbook.api.model.PredictedHostState;
-import dev.runbook.api.model.StoredNames;
+import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +28,16 @@ public sealed interface Action
     /** Returns a one-line description of the action for plans, progress output and messages. */
     String describe();
 
+    /** Returns the description for a plan, which may add how the action is undone. */
+    default String describeInPlan() {
+        return describe();
+    }
+
+    /** Returns whether the action only prepares or accompanies another change, so that a summary can omit it. */
+    default boolean isAuxiliary() {
+        return hasEffect(Effect.WaitsFor.class) || hasEffect(Effect.RecordsState.class);
+    }
+
     /**
      * Returns how a rollback undoes the action. The strategy is known before the action is executed. By default, an
      * action that changes the host stops a rollback. An undo action is never undone, so it can keep the default.
@@ -44,7 +55,8 @@ public sealed interface Action
 
     /** Returns the stored name of the action type, as written in journals and JSON output. */
     default String kind() {
-        return StoredNames.of(getClass());
+        return Objects.requireNonNull(getClass().getAnnotation(StoredName.class), "the action has no @StoredName")
+                .value();
     }
 
     /** Returns how long the action may take before it is considered failed. */

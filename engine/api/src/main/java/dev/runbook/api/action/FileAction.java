@@ -1,6 +1,5 @@
 package dev.runbook.api.action;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
@@ -32,6 +31,12 @@ public sealed interface FileAction extends Action
     /** Creates a single directory. The parent directory must exist. */
     @StoredName("file.create-directory")
     record CreateDirectory(String path, PathAttributes attributes) implements FileAction {
+
+        @Override
+        public boolean isAuxiliary() {
+            return true;
+        }
+
         @Override
         public List<Effect> effects() {
             return List.of(new Effect.CreatesDirectory(path));
@@ -183,6 +188,12 @@ public sealed interface FileAction extends Action
      */
     @StoredName("file.set-attributes")
     record SetFileAttributes(String path, PathAttributes attributes, Optional<String> labelOf) implements FileAction {
+
+        @Override
+        public boolean isAuxiliary() {
+            return true;
+        }
+
         @Override
         public List<Effect> effects() {
             return List.of(new Effect.ChangesPath(path));
@@ -264,7 +275,7 @@ public sealed interface FileAction extends Action
 
         @Override
         public String describe() {
-            return "extract " + CountFormatter.format(paths.size(), "file") + " from archived directory "
+            return "extract " + paths.size() + (paths.size() == 1 ? " file" : " files") + " from archived directory "
                     + getParentDirectory(paths.getFirst()) + " into " + into;
         }
 

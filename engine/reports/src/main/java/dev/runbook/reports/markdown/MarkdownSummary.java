@@ -1,8 +1,8 @@
 package dev.runbook.reports.markdown;
 
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Durations;
+import dev.runbook.formats.text.CountFormatter;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.formats.text.ProblemFormatter;
 import dev.runbook.reports.CliCommandResults;
@@ -222,7 +222,7 @@ public final class MarkdownSummary {
         var lines = new ArrayList<String>();
         planned.actions().stream()
                 .filter(action -> action.direction().appliesToNormalRun())
-                .forEach(action -> lines.add("  " + PlanFormatter.describeAction(action)));
+                .forEach(action -> lines.add("  " + action.describeInPlan()));
         planned.notes().forEach(note -> lines.add("  # " + note));
         planned.diffs().forEach(diff -> lines.addAll(UnifiedDiff.render(diff)));
         return lines;

@@ -1,9 +1,9 @@
 package dev.runbook.runtime.journal;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.runtime.plan.HandlerTrigger;
 import dev.runbook.runtime.plan.StepGuard;
 import java.time.Instant;
 import java.util.Collections;
@@ -93,6 +93,11 @@ public record RunPlan(List<Step> steps) {
         /** Returns the steps on which the actions of a host depend, or an empty list if the actions always run. */
         public List<HandlerTrigger> triggersOn(String host) {
             return triggers.orElse(Map.of()).getOrDefault(host, List.of());
+        }
+
+        /** Returns a copy with the given parts, which are those that a host stores only for itself. */
+        public Step withContent(String name, Map<String, List<Action>> actions, Optional<ConfirmationPrompt> question) {
+            return new Step(index, name, type, roles, actions, commits, rollsBack, question, barrier, triggers, guards);
         }
 
         public List<Action> actionsOn(String host) {

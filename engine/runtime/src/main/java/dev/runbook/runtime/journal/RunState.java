@@ -1,8 +1,8 @@
 package dev.runbook.runtime.journal;
 
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.runtime.journal.RunEvent.StopCause;
+import dev.runbook.runtime.plan.HandlerTrigger;
 import dev.runbook.runtime.plan.HostPlan;
 import java.util.Collections;
 import java.util.HashSet;
@@ -62,6 +62,16 @@ public record RunState(
                 case DONE, FAILED, IN_DOUBT -> true;
                 case ALREADY_DONE, NOT_STARTED, UNDONE -> false;
             };
+        }
+
+        /** Returns whether the run may have executed the action, even if it has since been undone. */
+        public boolean hasEverBegun() {
+            return hasBegun() || this == UNDONE;
+        }
+
+        /** Returns whether the action has begun without being known to have succeeded. */
+        public boolean isUnresolved() {
+            return this == FAILED || this == IN_DOUBT;
         }
     }
 

@@ -2,7 +2,6 @@ package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.stream.Stream;
 
 /**
  * The plan for one step on one host. If the step has no actions there, {@code notes} explains why.
@@ -60,5 +60,15 @@ public record HostPlan(
     /** Returns whether an action notifies the handlers of its step if it changes the host. An upload only prepares a change. */
     public static boolean notifiesHandlers(Action action) {
         return action.hasEffectToUndo() && !action.isTransfer();
+    }
+
+    /** Adds a note, unless the note is empty. */
+    HostPlan withNote(String note) {
+        var all = Stream.concat(notes.stream(), Stream.of(note).filter(text -> !text.isEmpty()));
+        return new HostPlan(actions, all.toList(), diffs, triggers, guard);
+    }
+
+    HostPlan withCondition(Optional<List<HandlerTrigger>> triggers, Optional<StepGuard> guard) {
+        return new HostPlan(actions, notes, diffs, triggers, guard);
     }
 }

@@ -3,8 +3,8 @@ package dev.runbook.runtime.planfile;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.facts.LoginFacts;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.runtime.plan.Plan;
 import dev.runbook.transport.NodeSet;
 import java.util.List;
@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 /**
  * An extension that detects changes since planning to what a plugin's steps depend on. The engine itself checks the runbook, the inventory,
  * the files to upload and the requested paths. The methods must accept plans without the plugin's facts, and must not change a host.
+ *
+ * <p>This interface is internal, and may change in any release.
  *
  * @param <H> the facts of one host that a saved plan stores. Only stored facts are gathered again before the plan is
  *     applied. The fields share one JSON object with {@link LoginFacts} and with the fields of other plugins.
