@@ -107,6 +107,7 @@ class ArchitectureTest {
                 .containsOnly(
                         "CommandOutputRegistrar",
                         "GuardPlanner",
+                        "MarkRevertedAction",
                         "PlanFormatter",
                         "RevertCheck",
                         "RevertPathAction",

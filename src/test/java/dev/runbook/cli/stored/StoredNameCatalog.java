@@ -14,6 +14,7 @@ import dev.runbook.controlplane.model.ControlPlaneRoles;
 import dev.runbook.controlplane.model.RestoredMemberSpec;
 import dev.runbook.formats.json.JsonRecordMapper;
 import dev.runbook.runtime.journal.HostPlanFile;
+import dev.runbook.runtime.journal.MarkRevertedAction;
 import dev.runbook.runtime.journal.RevertPathAction;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.WithheldAction;
@@ -88,6 +89,7 @@ final class StoredNameCatalog {
                 WithheldAction.class,
                 "revert-action",
                 RevertPathAction.class,
+                MarkRevertedAction.class,
                 "saved-plan",
                 findDocumentType(SavedPlanFile.class),
                 "facts",

@@ -365,6 +365,12 @@ final class RunJournalLocator {
         var events = new ArrayList<>(taken.events());
         var state = JournalFile.replayEvents(events);
         if (state.phase() != RunState.RunPhase.ENDED) {
+            // Only an unreachable host may have recorded the last steps.
+            state.plan().orElseThrow().steps().stream()
+                    .filter(step -> state.cause().isEmpty()
+                            && !step.commits()
+                            && !state.steps().containsKey(step.index()))
+                    .forEach(step -> events.add(step.toWriteAheadEvent(clock.instant())));
             events.add(new RunEvent.RunEnded(
                     clock.instant(),
                     state.cause().isPresent() ? RunEvent.ExitState.ROLLED_BACK : RunEvent.ExitState.SUCCEEDED));

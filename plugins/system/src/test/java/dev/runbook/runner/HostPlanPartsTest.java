@@ -97,6 +97,52 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
     }
 
     @Test
+    void rollsBackNoCommandThatUnreachableHostHasSkipped() throws Exception {
+        notifyOnlyOnFirstHost(WRITE + STOP);
+        unreachableHosts.add("b");
+        assertThat(rollBack(find(Optional.of("a"), Optional.empty())))
+                .isInstanceOf(RunOutcome.ManualInterventionOutcome.class);
+        unreachableHosts.clear();
+
+        assertThat(rollBack(find(Optional.empty(), Optional.empty()))).isInstanceOf(RunOutcome.RolledBackOutcome.class);
+        assertThat(directory.resolve("a.log")).hasContent("do\nundo");
+        assertThat(directory.resolve("b.log")).doesNotExist();
+    }
+
+    @Test
+    void revertsExactlyWhatUnreachableHostHasExecuted() throws Exception {
+        notifyOnlyOnFirstHost(WRITE + "{hosts: b, command: {argv: [mkdir, DIR/last], undo: [rmdir, DIR/last]}}");
+        unreachableHosts.add("b");
+        var taken =
+                (TakeoverResult.AvailableRun) find(RecoveryRequest.Purpose.REVERT, Optional.of("a"), Optional.empty());
+        taken.run().lock().orElseThrow().close();
+        unreachableHosts.clear();
+
+        revert(Optional.empty());
+
+        assertThat(directory.resolve("a.log")).hasContent("do\nundo");
+        assertThat(directory).isDirectoryNotContaining("glob:**/{b.log,b.conf,last}");
+    }
+
+    @Test
+    void revertsCommandFromBeforeRetryAfterTakeover() throws Exception {
+        var first = engine;
+        notifyOnlyOnFirstHost("{checkpoint: {}}, {command: {argv: [test, -e, DIR/fixed], read_only: true}}");
+        Files.createFile(directory.resolve("fixed"));
+        try (var fleet =
+                first.connect(first.findRun(run), createRequest(), this).orElseThrow()) {
+            assertThat(first.resume(first.findRun(run), fleet, List.of(), listener)
+                            .outcome())
+                    .isInstanceOf(RunOutcome.SuccessOutcome.class);
+        }
+
+        revert(Optional.of("a"));
+
+        assertThat(directory.resolve("a.log")).hasContent("do\nundo");
+        assertThat(directory.resolve("b.log")).doesNotExist();
+    }
+
+    @Test
     void continuesCommittedRunWithoutHostAndCompletesItLater() throws Exception {
         stopAndLoseController(
                 "{commit: {}}, {command: {argv: [test, -e, DIR/fixed], irreversible: true, repeatable: true}},"
@@ -163,8 +209,21 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
         return Optional.of(messages.getLast().replaceFirst(".*--trust-plan ", ""));
     }
 
+    /** Both hosts have the handler in their plans, because only the hosts know the files after a command. */
+    private void notifyOnlyOnFirstHost(String laterSteps) throws Exception {
+        stopAndLoseController(
+                "{hosts: b, command: {argv: [sh, -c, 'printf new >DIR/b.new'], undo: [rm, DIR/b.new]}},"
+                        + "{copy: {dest: 'DIR/{{ inventory_hostname }}.new', content: new}, notify: log}, {meta: flush_handlers},"
+                        + laterSteps,
+                "handlers: [{name: log, " + RevertRunTest.LOG + "}]");
+    }
+
     private void stopAndLoseController(String steps) throws Exception {
-        run = apply("steps: [" + steps + "]").run();
+        stopAndLoseController(steps, "");
+    }
+
+    private void stopAndLoseController(String steps, String handlers) throws Exception {
+        run = apply("steps: [" + steps + "]\n" + handlers).run();
         engine = new Engine(RunStore.forDirectory(directory.resolve("second")), engine.connector(), Clock.systemUTC());
     }
 
@@ -182,6 +241,13 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
         var taken = ((TakeoverResult.AvailableRun) find(RecoveryRequest.Purpose.RESUME, host, Optional.empty())).run();
         try (var fleet = engine.connect(taken, createRequest(), this).orElseThrow()) {
             return engine.resume(taken, fleet, List.of(), listener).outcome();
+        }
+    }
+
+    private void revert(Optional<String> host) throws Exception {
+        var taken = ((TakeoverResult.AvailableRun) find(RecoveryRequest.Purpose.REVERT, host, Optional.empty())).run();
+        try (var plan = (PlanResult.PreparedPlan) engine.planRevertFromRecords(taken, createRequest(), this)) {
+            assertThat(engine.apply(plan, listener).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
         }
     }
 

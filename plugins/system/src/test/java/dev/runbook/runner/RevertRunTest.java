@@ -12,11 +12,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the revert of finished runs, apart from the file trees that {@code RevertSequencesTest} generates. */
 class RevertRunTest extends LocalShellsTestBase {
     private static final String WRITE =
             "steps: [copy: {dest: 'DIR/{{ inventory_hostname }}.txt', content: %s, mode: '0644'}]";
+
+    static final String LOG = "command: {argv: [sh, -c, 'echo do >>DIR/{{ inventory_hostname }}.log'],"
+            + " undo: [sh, -c, 'echo undo >>DIR/{{ inventory_hostname }}.log']}";
 
     @Test
     void namesLaterRunAndRevertsOnceThatRunIsReverted() throws Exception {
@@ -44,7 +49,7 @@ class RevertRunTest extends LocalShellsTestBase {
                 planRevert(apply(WRITE.formatted("new")).run(), Optional.empty())) {
             assertThat(plan.plan()
                             .steps()
-                            .getFirst()
+                            .get(1)
                             .hosts()
                             .firstEntry()
                             .getValue()
@@ -78,6 +83,40 @@ class RevertRunTest extends LocalShellsTestBase {
 
         revert(revert, Optional.empty());
         assertThat(directory.resolve("a.log")).hasContent("do\nundo\ndo");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "localhost"})
+    void runsUndoCommandOnceAfterFilesOfRevertAreGone(String host) throws Exception {
+        var run = apply("steps: [{hosts: a, delegate_to: " + host + ", " + LOG + "}]")
+                .run();
+        var revert = revert(run, Optional.empty());
+        Files.move(directory.resolve("host-a/runs/" + revert), directory.resolve("expired"));
+
+        revert(run, Optional.empty());
+
+        assertThat(directory.resolve("a.log")).hasContent("do\nundo");
+    }
+
+    @Test
+    void refusesPlanAfterAnotherRevertHasRun() throws Exception {
+        var run = apply("steps: [{hosts: a, " + LOG + "}]").run();
+
+        try (var plan = (PlanResult.PreparedPlan) planRevert(run, Optional.empty())) {
+            revert(run, Optional.empty());
+            assertThat(engine.apply(plan, listener).outcome()).isInstanceOf(RunOutcome.NotStartedOutcome.class);
+        }
+        assertThat(directory.resolve("a.log")).hasContent("do\nundo");
+    }
+
+    @Test
+    void refusesToRepeatUndoThroughRevertOfAnotherRevert() throws Exception {
+        var run = apply("steps: [{hosts: a, " + LOG + "}]").run();
+        var reapplied = revert(revert(run, Optional.empty()), Optional.empty());
+        revert(run, Optional.empty());
+
+        assertThat(planRevert(reapplied, Optional.empty())).isInstanceOf(PlanResult.PreflightFailure.class);
+        assertThat(directory.resolve("a.log")).hasContent("do\nundo\ndo\nundo");
     }
 
     @Test

@@ -8,7 +8,6 @@ import dev.runbook.runtime.journal.RunState;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -56,17 +55,6 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
             }
         }
         return Optional.empty();
-    }
-
-    /** Returns the run that has reverted this run on a host, unless that revert was reverted too. */
-    Optional<String> findRevert(String host) throws NodeUnreachableException, IOException {
-        var reverts = new HashMap<String, String>();
-        for (var later : listLaterRuns(host).reversed()) {
-            if (!reverts.containsKey(later)) {
-                findRevertedRun(later, host).ifPresent(reverted -> reverts.put(reverted, later));
-            }
-        }
-        return Optional.ofNullable(reverts.get(run));
     }
 
     private Optional<String> findRevertedRun(String later, String host) throws NodeUnreachableException, IOException {

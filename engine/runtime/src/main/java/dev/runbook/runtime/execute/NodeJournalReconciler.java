@@ -5,6 +5,7 @@ import dev.runbook.api.action.Effect;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunEvent.StopCause;
+import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.RunState.ActionStatus;
 import dev.runbook.runtime.journal.StepState;
@@ -14,7 +15,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Uses the journals on the hosts to determine the outcome of actions that have no recorded local result. */
 final class NodeJournalReconciler {
@@ -50,7 +53,9 @@ final class NodeJournalReconciler {
                         return;
                     }
                     for (int index = 0; index < step.actionsOn(host).size(); index++) {
-                        var resolvedStatus = resolveActionStatus(step, host, index, number, journal);
+                        var resolvedStatus = isWronglyAssumedDone(state, number, host, index, journal)
+                                ? Optional.of(ActionStatus.ALREADY_DONE)
+                                : resolveActionStatus(step, host, index, number, journal);
                         if (resolvedStatus.isPresent()) {
                             events.add(new RunEvent.InDoubtResolved(
                                     at, number, host, index, resolvedStatus.get(), "the journal on " + host));
@@ -58,6 +63,40 @@ final class NodeJournalReconciler {
                     }
                 }));
         return events;
+    }
+
+    /** A takeover assumes that a host that it cannot reach has executed every action of the completed steps. */
+    private static boolean isWronglyAssumedDone(RunState state, int step, String host, int index, NodeJournal journal) {
+        return Objects.requireNonNull(state.steps().get(step)).status(host, index) == ActionStatus.DONE
+                && state.plan()
+                        .map(plan -> plan.steps().get(step))
+                        .filter(planned -> ReconstructedJournal.isAlwaysRecorded(
+                                        planned.actionsOn(host).get(index))
+                                && wasActionNoOp(planned, host, index, journal))
+                        .isPresent();
+    }
+
+    /**
+     * Returns the state of a finished run with the results that a host has recorded. After a takeover, the state may lack the results of an unreachable host, and those from before a retry.
+     */
+    static RunState adoptRecordedResults(RunState state, String host, NodeJournal journal) {
+        var steps = new TreeMap<>(state.steps());
+        steps.replaceAll((number, step) -> {
+            var records = RunProgressJournalEntries.dropEarlierAttemptsOfStep(journal, number);
+            var actions = step.actionsOn(host);
+            var adopted = step;
+            for (int index = 0; index < actions.size(); index++) {
+                if (ReconstructedJournal.isAlwaysRecorded(actions.get(index))) {
+                    var status = findExecutionStatus(
+                            records, ActionSequenceNumbers.computeActionSequenceNumber(number, actions, index));
+                    adopted = adopted.withStatus(host, index, status.orElse(step.status(host, index)));
+                }
+            }
+            return adopted;
+        });
+        return journal.records().isEmpty()
+                ? state
+                : new RunState(state.phase(), steps, state.finished(), state.plan(), state.cause(), state.attempt());
     }
 
     private static boolean hasRunChangedHost(RunState state, String host) {
@@ -177,6 +216,14 @@ final class NodeJournalReconciler {
         return !actionRecords.isEmpty()
                 && actionRecords.getLast().kind() == NodeJournalEntry.EntryType.ALREADY
                 && countAttempts(actionRecords) == 1;
+    }
+
+    /** Returns whether an action found nothing to change or was skipped. A skipped action leaves no record. */
+    static boolean wasActionNoOp(RunPlan.Step step, String host, int index, NodeJournal journal) {
+        var records = findRecords(
+                journal, ActionSequenceNumbers.computeActionSequenceNumber(step.index(), step.actionsOn(host), index));
+        return wasActionNoOp(records)
+                || (records.isEmpty() && !step.triggersOn(host).isEmpty());
     }
 
     private static long countAttempts(List<NodeJournalEntry> actionRecords) {

@@ -102,7 +102,7 @@ final class ReconstructedJournal {
     }
 
     /** Returns whether a host records the action. An upload leaves no record if the file is already there. */
-    private static boolean isAlwaysRecorded(Action action) {
+    static boolean isAlwaysRecorded(Action action) {
         return action.hasEffectToUndo() && !action.isTransfer();
     }
 
@@ -201,11 +201,10 @@ final class ReconstructedJournal {
     private void addCompletionEvents(RunPlan.Step step, List<RunEvent> events) {
         step.actions().forEach((host, actions) -> {
             for (int index = 0; index < actions.size(); index++) {
+                var journal = journals.get(host);
                 boolean alreadyDone = actions.get(index).direction().appliesToNormalRun()
-                        && wasActionNoOp(
-                                step,
-                                host,
-                                ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index));
+                        && journal != null
+                        && NodeJournalReconciler.wasActionNoOp(step, host, index, journal);
                 events.add(new RunEvent.ActionEnded(
                         resolveStepStartTime(step),
                         step.index(),
@@ -217,17 +216,6 @@ final class ReconstructedJournal {
             }
         });
         events.add(new RunEvent.StepEnded(at, step.index()));
-    }
-
-    private boolean wasActionNoOp(RunPlan.Step step, String host, long number) {
-        var journal = journals.get(host);
-        if (journal == null) {
-            return false;
-        }
-        var records = NodeJournalReconciler.findRecords(journal, number);
-        // A handler that was not notified leaves no record.
-        return NodeJournalReconciler.wasActionNoOp(records)
-                || (records.isEmpty() && !step.triggersOn(host).isEmpty());
     }
 
     private boolean hasRollbackStarted() {

@@ -1,10 +1,12 @@
 package dev.runbook.runtime.execute;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.runtime.execute.RevertScheduler.Position;
+import dev.runbook.runtime.journal.MarkRevertedAction;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.plan.HostPlan;
 import dev.runbook.runtime.plan.Plan;
@@ -37,48 +39,77 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
     public Planner.PlanningResult build(RunIdentity identity, Facts facts) {
         var problems = new ArrayList<Problem>();
         var merged = new TreeMap<Position, SequencedMap<String, HostPlan>>(Position.ORDER);
-        NodeSet.runInParallel(fleet.nodes().keySet(), this::planHost).forEach((host, revert) -> {
-            problems.addAll(revert.problems());
-            revert.steps()
-                    .forEach((position, plan) -> merged.computeIfAbsent(position, _ -> new LinkedHashMap<>())
-                            .put(host, plan));
-        });
+        var marks = new LinkedHashMap<String, HostPlan>();
+        NodeSet.runInParallel(fleet.nodes().keySet(), host -> planHost(host, identity))
+                .forEach((host, revert) -> {
+                    if (!revert.steps().isEmpty()) {
+                        marks.put(host, new HostPlan(List.of(createMark(host, identity)), List.of(), List.of()));
+                    }
+                    problems.addAll(revert.problems());
+                    revert.steps()
+                            .forEach((position, plan) -> merged.computeIfAbsent(position, _ -> new LinkedHashMap<>())
+                                    .put(host, plan));
+                });
         if (problems.stream().anyMatch(Problem::isError)) {
             return new Planner.PlanningResult.RejectedPlan(problems);
         }
         var steps = new ArrayList<PlannedStep>();
+        if (!marks.isEmpty()) {
+            // The step gets its actions last, so that no restart of a rollback is moved to it.
+            steps.add(createMarkStep(new LinkedHashMap<>()));
+        }
         merged.forEach((position, hosts) -> {
             var source = state.plan().orElseThrow().steps().get(position.source());
             var name = (position.rank() == 0 ? "Revert: " : "After the revert: ") + source.name();
             steps.add(new PlannedStep(steps.size(), name, source.type(), Set.of(), hosts, false, true));
         });
-        var scheduled = new RollbackRestartScheduler(steps, facts, identity, problems::add).deferRollbackRestarts();
+        var scheduled = new ArrayList<>(
+                new RollbackRestartScheduler(steps, facts, identity, problems::add).deferRollbackRestarts());
+        if (!marks.isEmpty()) {
+            scheduled.set(0, createMarkStep(marks));
+        }
         return new Planner.PlanningResult.SuccessfulPlan(
                 new Plan(identity, NAME_PREFIX + run, scheduled, facts, problems));
     }
 
-    private HostRevert planHost(String host) {
+    private static PlannedStep createMarkStep(SequencedMap<String, HostPlan> hosts) {
+        return new PlannedStep(0, "Record the revert", "revert", Set.of(), hosts, false, true);
+    }
+
+    private Action createMark(String host, RunIdentity identity) {
+        return new MarkRevertedAction(
+                fleet.node(host).hasPersistentLockAndJournal()
+                        ? run
+                        : identity.artifacts().resolveSibling(run).toString(),
+                identity.id(),
+                true);
+    }
+
+    private HostRevert planHost(String host, RunIdentity identity) {
         var node = fleet.node(host);
-        var scheduler = new RevertScheduler(run, state, host);
         var later = new LaterRunGuard(fleet, run, state);
         var steps = new HashMap<Position, HostPlan>();
         var problems = new ArrayList<Problem>();
-        scheduler
-                .listRemainingChanges()
-                .forEach(change -> problems.add(
-                        Problem.onHost(host, "not-reverted", change, "").asWarning()));
         try {
-            var revert = later.findRevert(host);
-            // A host adds only finished runs to a series.
-            if (revert.isPresent() && node.readRunFile(revert.get(), "series").isEmpty()) {
-                problems.add(Problem.onHost(
-                        host,
-                        "not-reverted",
-                        "run " + revert.get() + " began to revert run " + run + " and has not finished",
-                        "resume that run, or roll it back"));
-            } else if (revert.isPresent()) {
-                var summary = "run " + revert.get() + " has already reverted run " + run + " on this host";
-                problems.add(Problem.onHost(host, "not-reverted", summary, "").asWarning());
+            var recorded = node.hasPersistentLockAndJournal()
+                    ? NodeJournalReconciler.adoptRecordedResults(state, host, node.readJournal(run))
+                    : state;
+            var scheduler = new RevertScheduler(run, recorded, host);
+            scheduler
+                    .listRemainingChanges()
+                    .forEach(change -> problems.add(
+                            Problem.onHost(host, "not-reverted", change, "").asWarning()));
+            var mark = RevertCheck.run(node, Stream.of(createMark(host, identity))).conflicts().stream()
+                    .findFirst()
+                    .orElse(null);
+            if (mark != null) {
+                problems.add(
+                        mark.key().equals("unfinished")
+                                ? Problem.onHost(
+                                        host, "not-reverted", mark.message(), "resume that run, or roll it back")
+                                : Problem.onHost(
+                                                host, "not-reverted", mark.message() + ", so this host is left out", "")
+                                        .asWarning());
             } else if (scheduler.hasChanges()) {
                 if (state.plan().orElseThrow().isWithheldFor(host)
                         || (node.hasPersistentLockAndJournal()

@@ -68,6 +68,16 @@ final class RunProgressJournalEntries {
         return current;
     }
 
+    /** Returns the records of a host's journal since the last attempt that began before the given step. */
+    static NodeJournal dropEarlierAttemptsOfStep(NodeJournal journal, int step) {
+        return journal.dropRecordsBeforeLockEpoch(journal.records().stream()
+                .map(record -> STEP.matcher(record.text()))
+                .filter(note -> note.matches() && Integer.parseInt(note.group("step")) <= step)
+                .mapToInt(note -> Integer.parseInt(note.group("attempt")))
+                .max()
+                .orElse(1));
+    }
+
     /** Returns the records of a host's journal that belong to the run's latest attempt. */
     static NodeJournal dropEarlierAttempts(NodeJournal journal) {
         return journal.dropRecordsBeforeLockEpoch(findLatestAttempt(List.of(journal)));

@@ -27,6 +27,7 @@ public final class JournalCodec {
     static {
         StoredNames.register(WithheldAction.class);
         StoredNames.register(RevertPathAction.class);
+        StoredNames.register(MarkRevertedAction.class);
     }
 
     private JournalCodec() {}

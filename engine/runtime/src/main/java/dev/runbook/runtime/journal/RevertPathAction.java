@@ -22,7 +22,7 @@ import java.util.List;
  */
 @StoredName("path.revert")
 public record RevertPathAction(String path, String run, String record) implements RevertAction {
-    private static final ShellScript SCRIPT = ShellScript.of(RevertPathAction.class, "reverts.sh");
+    static final ShellScript SCRIPT = ShellScript.of(RevertPathAction.class, "reverts.sh");
 
     @Override
     public String describe() {

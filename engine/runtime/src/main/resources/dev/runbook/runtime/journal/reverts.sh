@@ -216,3 +216,32 @@ revert_attributes() { # mode uid gid touch|keep accessed modified identity
     rb_read_version "$rb_leaf"
     rb_finish_path_change "$rb_version"
 }
+
+# Sets revert_mark (see MarkRevertedAction.java). A cleanup on the controller keeps the files that are named journal*.
+revert_find_mark() { # run-or-directory
+    case $1 in /*) revert_mark=$1/journal.reverted ;; *) revert_mark=$rb_root/runs/$1/journal.reverted ;; esac
+}
+
+revert_mark() { # run-or-directory revert (empty to remove the mark)
+    revert_find_mark "$1"
+    [ -d "${revert_mark%/*}" ] || rb_exit_already_done
+    if [ -n "$2" ]; then
+        printf '%s\n' "$2" >"$revert_mark"
+        sync -- "$revert_mark"
+    else
+        rm -f -- "$revert_mark"
+    fi
+    sync -- "${revert_mark%/*}"
+}
+
+revert_check_mark() { # run-or-directory revert
+    revert_find_mark "$1"
+    [ -n "$2" ] && [ -e "$revert_mark" ] || return 0
+    revert_by=$(cat -- "$revert_mark")
+    # A host adds only finished runs to a series.
+    if [ -d "$rb_root/runs/$revert_by" ] && [ ! -e "$rb_root/runs/$revert_by/series" ]; then
+        rb_report_revert changed unfinished "run $revert_by began to revert run ${1##*/} and has not finished"
+    else
+        rb_report_revert changed reverted "run $revert_by has reverted run ${1##*/}"
+    fi
+}
