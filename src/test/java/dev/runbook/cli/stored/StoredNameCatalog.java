@@ -89,6 +89,7 @@ final class StoredNameCatalog {
                 WithheldAction.class,
                 "revert-action",
                 RevertPathAction.class,
+                "revert-mark",
                 MarkRevertedAction.class,
                 "saved-plan",
                 findDocumentType(SavedPlanFile.class),

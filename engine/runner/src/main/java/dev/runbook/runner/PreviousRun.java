@@ -97,12 +97,13 @@ public final class PreviousRun {
         var id = taken.claim().run();
         var events = adaptToThisMachine(store, id, taken.events(), untrustedPlanDigest, inventories, files);
         var journal = store.journalPath(id);
-        if (Files.exists(journal)) {
-            Files.move(
-                    journal,
-                    journal.resolveSibling(
-                            "journal.before-epoch-" + taken.claim().epoch() + ".jsonl"));
+        var earlier =
+                journal.resolveSibling("journal.before-epoch-" + taken.claim().epoch() + ".jsonl");
+        if (Files.exists(journal) && !Files.exists(earlier)) {
+            Files.move(journal, earlier);
         }
+        // An epoch repeats only if the last takeover has recorded nothing on the hosts.
+        Files.deleteIfExists(journal);
         store.recordUntrustedPlanDigest(id, untrustedPlanDigest);
         writeJournal(journal, events);
         return new PreviousRun(id, events, Optional.of(taken.claim()), Optional.of(lock));

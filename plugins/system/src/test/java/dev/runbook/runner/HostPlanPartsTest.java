@@ -113,9 +113,12 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
     void revertsExactlyWhatUnreachableHostHasExecuted() throws Exception {
         notifyOnlyOnFirstHost(WRITE + "{hosts: b, command: {argv: [mkdir, DIR/last], undo: [rmdir, DIR/last]}}");
         unreachableHosts.add("b");
-        var taken =
-                (TakeoverResult.AvailableRun) find(RecoveryRequest.Purpose.REVERT, Optional.of("a"), Optional.empty());
-        taken.run().lock().orElseThrow().close();
+        // An operator repeats the command after each refusal.
+        for (int attempt = 0; attempt < 3; attempt++) {
+            var taken = (TakeoverResult.AvailableRun)
+                    find(RecoveryRequest.Purpose.REVERT, Optional.of("a"), Optional.empty());
+            taken.run().lock().orElseThrow().close();
+        }
         unreachableHosts.clear();
 
         revert(Optional.empty());

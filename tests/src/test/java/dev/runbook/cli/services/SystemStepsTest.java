@@ -167,6 +167,28 @@ class SystemStepsTest {
     }
 
     @Test
+    void revertsUnitPackageAndAccountAndRevertsTheRevert() throws Exception {
+        var describe = "{ describe; describe_units; }";
+        run("reset; " + describe + " >/root/original");
+        var applied = apply("""
+    - user: {name: app}
+    - package: {name: 'demo=1:1', start_services: true}
+    - copy: {dest: /etc/demo.d/site, content: configured}
+    - service: {name: demo, state: restarted}
+    """, Ending.SUCCEEDED);
+        run(describe + " >/root/applied; rm /run/demo.loaded");
+
+        var reverted = applied.revert().call();
+        assertThat(reverted.ending()).as(reverted.details()).isEqualTo(Ending.SUCCEEDED);
+        assertThat(run(describe + " | diff /root/original - || :")).isEmpty();
+
+        var reapplied = reverted.revert().call();
+        assertThat(reapplied.ending()).as(reapplied.details()).isEqualTo(Ending.SUCCEEDED);
+        assertThat(run(describe + " | diff /root/applied - || :")).isEmpty();
+        assertThat(run("cat /run/demo.loaded")).isEqualTo("configured");
+    }
+
+    @Test
     void plansNothingForEmptyList() throws Exception {
         assertThat(apply("- package: {name: []}\n", Ending.SUCCEEDED).plannedActions())
                 .isZero();

@@ -1,5 +1,7 @@
 package dev.runbook.cli.services;
 
+import static org.assertj.core.api.Assertions.fail;
+
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.fleet.TestCluster;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A host with real systemd. Runbooks run in the test's process, because starting a JVM takes longer than most runs. */
@@ -45,7 +48,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
     }
 
     /** The end of a run. {@code details} contains the problems of a refused plan, or the outcomes and rollback notes. */
-    record Result(Ending ending, String details, long plannedActions, boolean hasChanges) {}
+    record Result(Ending ending, String details, long plannedActions, boolean hasChanges, Callable<Result> revert) {}
 
     String exec(String script) {
         return node.exec(script).requireSuccess(script).strip();
@@ -103,13 +106,18 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
                 Optional.empty(),
                 Set.of(),
                 new InvocationEnvironment(home, home, "root"));
-        var planned = engine.plan(request, _ -> {});
+        return execute(engine, request, engine.plan(request, _ -> {}), recoveries);
+    }
+
+    private Result execute(Engine engine, RunbookLoadRequest request, PlanResult planned, Recovery... recoveries)
+            throws IOException, UsageException {
         if (planned instanceof PlanResult.PreflightFailure(var problems)) {
             return new Result(
                     Ending.REFUSED,
                     problems.stream().map(Problem::summary).toList().toString(),
                     0,
-                    false);
+                    false,
+                    () -> fail("a refused run cannot be reverted"));
         }
         if (!(planned instanceof PlanResult.PreparedPlan plan)) {
             throw new AssertionError("the runbook is invalid: " + planned);
@@ -132,6 +140,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
                         : engine.rollBack(run, plan.fleet(), List.of(), listener);
             }
             var outcome = result.outcome();
+            var id = result.run();
             long actions = plan.plan().steps().stream()
                     .flatMap(step -> step.actionsByHost().values().stream())
                     .mapToLong(List::size)
@@ -140,7 +149,8 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
                     toEnding(outcome),
                     String.join("", details) + outcome,
                     actions,
-                    plan.plan().hasChanges());
+                    plan.plan().hasChanges(),
+                    () -> execute(engine, request, engine.planRevertFromRecords(engine.findRun(id), request, _ -> {})));
         }
     }
 

@@ -14,7 +14,7 @@ build() { # name version [deb-field rpm-field]
     echo "$2" | tee "$root/usr/bin/$1" >"$root/etc/$1.conf"
     case $1 in
         demo)
-            printf '[Service]\nUser=demo\nExecStart=/bin/sleep 9999\n[Install]\nWantedBy=multi-user.target\n' >"$root/usr/lib/systemd/system/demo.service"
+            printf '[Service]\nUser=demo\nExecStartPre=-+/bin/cp /etc/demo.d/site /run/demo.loaded\nExecStart=/bin/sleep 9999\n[Install]\nWantedBy=multi-user.target\n' >"$root/usr/lib/systemd/system/demo.service"
             install=$after_install purge=$after_purge
             [ "$2" = 1 ] || echo added >"$root/etc/demo.added"
             ;;
@@ -29,6 +29,7 @@ build() { # name version [deb-field rpm-field]
         %files "$(find "$root/etc" -type f -printf '%%config(noreplace) /etc/%P\n')" "$(find "$root/usr" -type f -printf '/usr/%P\n')" >"$root.spec"
     rpmbuild --quiet -bb -D '_rpmdir /srv/rpm' -D '__os_install_post %{nil}' "$root.spec"
     mkdir "$root/DEBIAN"
+    [ "$1" != demo ] || mkdir "$root/etc/demo.d"
     printf '%s\n' "Package: $1" "Version: 1:$2" 'Architecture: all' 'Maintainer: test' 'Description: test' "${3-}" >"$root/DEBIAN/control"
     find "$root/etc" -type f -printf '/etc/%P\n' >"$root/DEBIAN/conffiles"
     printf '#!/bin/sh\n%s\n' "$install" >"$root/DEBIAN/postinst"

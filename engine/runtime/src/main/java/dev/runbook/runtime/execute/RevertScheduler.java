@@ -230,10 +230,7 @@ public final class RevertScheduler {
     private List<Action> revertUnit(Node node, Position position, Part part, SystemdUnitAction.RestoreUnitState restore)
             throws NodeUnreachableException {
         var unit = restore.unit();
-        var record = node.readRunFile(run, "unit-" + part.recordStep() + "-" + unit)
-                .orElse("busy")
-                .lines()
-                .toList();
+        var record = chooseUnitRecord(node, position, part, unit);
         var original =
                 streamActions(position.source(), SetUnitState.class).findFirst().orElseThrow();
         var wanted = switch (restore.activation().kind()) {
@@ -243,7 +240,7 @@ public final class RevertScheduler {
             case RELOAD -> restore.activation().required() ? DesiredState.RELOADED : null;
         };
         boolean isRunning = isRunning(node, unit);
-        if (record.contains("stopped") || record.contains("failed")) {
+        if (wasStopped(record)) {
             wanted = isRunning ? DesiredState.STOPPED : null;
         } else if (record.contains("busy")
                 || (isRunning ? wanted == DesiredState.STARTED : original.state() != DesiredState.STOPPED)) {
@@ -269,6 +266,42 @@ public final class RevertScheduler {
             }
         }
         return actions;
+    }
+
+    /**
+     * A rollback stops a unit last if a step such as a package installation has started it. The revert stops that unit first, unless a command or a check may need it. The undo of the revert then starts the unit after its files are back.
+     */
+    private List<String> chooseUnitRecord(Node node, Position position, Part part, String unit)
+            throws NodeUnreachableException {
+        var own = readUnitRecord(node, part, unit);
+        for (var later : parts.tailMap(position, false).entrySet()) {
+            for (var undo : later.getValue().undos()) {
+                if (wasStopped(own)
+                        || undo.action() instanceof RunCommandAction
+                        || undo.action() instanceof WaitForProbeAction) {
+                    return own;
+                }
+                if (undo.action() instanceof SystemdUnitAction.RestoreUnitState restore
+                        && restore.unit().equals(unit)) {
+                    var record = readUnitRecord(node, later.getValue(), unit);
+                    if (wasStopped(record)) {
+                        return later.getKey().rank() > 0 ? record : own;
+                    }
+                }
+            }
+        }
+        return own;
+    }
+
+    private List<String> readUnitRecord(Node node, Part part, String unit) throws NodeUnreachableException {
+        return node.readRunFile(run, "unit-" + part.recordStep() + "-" + unit)
+                .orElse("busy")
+                .lines()
+                .toList();
+    }
+
+    private static boolean wasStopped(List<String> record) {
+        return record.contains("stopped") || record.contains("failed");
     }
 
     private boolean isRunning(Node node, String unit) throws NodeUnreachableException {

@@ -64,7 +64,10 @@ revert_check_change() { # kind details...
     if revert_is_gone "$1"; then
         :
     elif ! revert_enter_parent; then
-        rb_report_revert changed "$rb_path" "the directory of $rb_path was moved, removed or replaced"
+        # An earlier action of the revert may bring back a missing directory, for example with its package.
+        revert_missing=${rb_path%/*}
+        ! rb_exists "$revert_missing" || revert_missing=
+        rb_report_revert changed "$rb_path" "the directory of $rb_path was moved, removed or replaced" "$revert_missing"
     else
         rb_read_version "$rb_leaf"
         [ "$rb_version" = "$rb_left_version" ] || revert_is_work_of_command "$1" ||

@@ -119,8 +119,12 @@ record NodeLock(String host, RemoteShellSession shell) {
     }
 
     Optional<String> readRunFile(String run, String name) throws ShellDisconnectedException, NodeUnreachableException {
+        // The name of a unit's record contains the name of the unit, in which only a slash is impossible.
+        if (name.contains("/")) {
+            throw new IllegalArgumentException("not the name of a file: " + name);
+        }
         var outcome = callShellFunctionOrThrow(
-                List.of("rb_read_run_file", ScriptArguments.validateName(run), ScriptArguments.validateName(name)),
+                List.of("rb_read_run_file", ScriptArguments.validateName(run), name),
                 TIMEOUT,
                 "failed to read the run artifacts");
         return outcome.findMarker("missing").isPresent() ? Optional.empty() : Optional.of(outcome.decodeOutput());
