@@ -23,7 +23,6 @@ import tools.jackson.databind.json.JsonMapper;
 /** Undoes the deletion of a namespace on a kubeadm cluster after a compaction, first without a backup and then with one. */
 @Tag("fleet")
 @Tag("kubernetes")
-@Tag("thorough")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class PointInTimeStackedTest {
@@ -42,6 +41,41 @@ class PointInTimeStackedTest {
         [ -n "$id" ] && ctr -n k8s.io tasks ls | grep RUNNING | grep -qF "$id"
         """;
 
+    @Test
+    void undoesChangeOverSshAndStoresNoCredentials(@TempDir Path directory) throws Exception {
+        var cluster = ControlPlanes.stacked();
+        var fleet = cluster.fleet();
+        cluster.awaitHealthy();
+        var shell = new OperatorShell(directory);
+        shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
+        shell.export("KUBECONFIG", directory.resolve("missing"));
+        shell.export("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=" + directory);
+        fleet.runKubectl("create", "configmap", "tunnel", "--from-literal=key=old")
+                .requireSuccess("create the object");
+        var revision = fleet.runKubectl(
+                        "patch",
+                        "configmap",
+                        "tunnel",
+                        "--patch=data: {key: new}",
+                        "--output=jsonpath={.metadata.resourceVersion}")
+                .requireSuccess("change the object")
+                .strip();
+
+        var undone = shell.run("runbook history undo " + revision + " HOSTS");
+
+        assertThat(undone.stdout()).contains("the API server on ");
+        assertThat(fleet.runKubectl("get", "configmap", "tunnel", "--output=jsonpath={.data.key}")
+                        .requireSuccess("read the object")
+                        .strip())
+                .isEqualTo("old");
+        // The second pattern is the start of a PEM file in the Base64 encoding of a kubeconfig.
+        assertThat(shell.run("grep -rl -e 'PRIVATE KEY' -e LS0tLS1CRUdJTi . || [ $? = 1 ]")
+                        .stdout())
+                .isEmpty();
+        fleet.runKubectl("delete", "configmap", "tunnel").requireSuccess("delete the object");
+    }
+
+    @Tag("thorough")
     @Test
     void undoesDeletionOfNamespace(@TempDir Path directory) throws Exception {
         var cluster = ControlPlanes.stacked();
@@ -133,6 +167,7 @@ class PointInTimeStackedTest {
         shell.run("kubectl delete namespace accident --wait=false");
     }
 
+    @Tag("thorough")
     @Test
     void undoesDeletionOfManifestWithClusterScopedObjects(@TempDir Path directory) throws Exception {
         var cluster = ControlPlanes.stacked();

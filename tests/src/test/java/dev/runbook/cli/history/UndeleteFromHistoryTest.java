@@ -49,6 +49,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -204,6 +206,84 @@ class UndeleteFromHistoryTest {
         assertThat(cluster.runShell(read)).isEqualTo("3 web:1");
     }
 
+    @Test
+    void recreatesOnlyTheVolumeWhoseDiskWasRetained() throws Exception {
+        cluster.runShell("""
+    for policy in Delete Retain; do kubectl create -f - <<END
+    apiVersion: v1
+    kind: PersistentVolume
+    metadata: {name: $(echo $policy | tr DR dr)}
+    spec: {persistentVolumeReclaimPolicy: $policy, hostPath: {path: /tmp/disk}, accessModes: [ReadWriteOnce], capacity: {storage: 1Mi}}
+    END
+    done
+    """);
+
+        var undone = undo(runAccident("kubectl delete persistentvolumes delete retain"), false, false, false);
+
+        assertThat(undone.plan().objects())
+                .anyMatch(planned -> planned.reason().contains("its data was probably deleted"));
+        assertThat(cluster.runShell("kubectl get persistentvolumes -o name").lines())
+                .containsExactly("persistentvolume/retain");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+    rejected | immutable: true   | :
+    conflict | data: {key: new}  | kubectl patch configmap conflict -p "data: {key: later}"
+    """)
+    void keepsCreatedObjectIfAnotherChangeIsNotUndone(String name, String patch, String later) throws Exception {
+        cluster.runShell("kubectl create configmap " + name + " --from-literal key=old");
+        var accident = runAccident(
+                "kubectl create configmap %1$s-created; kubectl patch configmap %1$s -p '%2$s'".formatted(name, patch));
+        advanceTime();
+        cluster.runShell(later);
+
+        assertThat(undo(accident, true, false, false).results())
+                .anyMatch(result -> result.reason().equals("not deleted, because other changes were not undone"));
+        assertThat(cluster.runShell("kubectl get configmaps -o name").lines())
+                .contains("configmap/" + name + "-created");
+    }
+
+    @Test
+    void dropsUnknownFieldsOnlyOnRequest() throws Exception {
+        // Stores a ConfigMap with the field number 99, as a newer API server could.
+        var put = "printf 'k8s\\000\\n\\017\\n\\002v1\\022\\011ConfigMap\\022\\035\\n\\017\\n\\006future\\032\\005newer"
+                + "\\022\\006\\n\\001a\\022\\001VALUE\\232\\006\\001x' | etcdctl put /registry/configmaps/newer/future";
+        var read = "kubectl -n newer get configmap future --ignore-not-found -o 'jsonpath={.data.a}'";
+        cluster.runShell("kubectl create namespace newer; " + put.replace("VALUE", "1"));
+
+        var changed = runAccident(put.replace("VALUE", "2"));
+        assertThat(undo(changed, false, false, false).results())
+                .singleElement()
+                .matches(result ->
+                        !result.outcome().isSuccess() && result.reason().contains("--drop-unknown-fields"));
+        assertThat(cluster.runShell(read)).isEqualTo("2");
+
+        var deleted = runAccident(put.replace("VALUE", "3") + "; etcdctl del /registry/configmaps/newer/future");
+        assertThat(undo(deleted, false, false, false).plan().unrecoverable())
+                .containsExactly("configmaps/newer/future");
+        assertThat(cluster.runShell(read)).isEmpty();
+
+        undo(deleted, false, false, true);
+        assertThat(cluster.runShell(read)).isEqualTo("2");
+    }
+
+    private record Revisions(long first, long last) {}
+
+    private static Revisions runAccident(String script) throws IOException {
+        advanceTime();
+        long before = readRevision();
+        cluster.runShell(script);
+        return new Revisions(before + 1, readRevision());
+    }
+
+    private static long readRevision() throws IOException {
+        return JsonMapper.shared()
+                .readTree(cluster.runShell("etcdctl get none -w json"))
+                .at("/header/revision")
+                .asLong();
+    }
+
     /** A row refers to the mapped snapshot, so its texts are taken while that is open. */
     private record Undo(
             ChangeGroup row, String title, List<String> changes, UndeletePlan plan, List<ObjectResult> results) {}
@@ -239,16 +319,23 @@ class UndeleteFromHistoryTest {
     private record Undone(UndeletePlan plan, List<ObjectResult> results) {}
 
     private static Undone undo(ChangeGroup row, boolean deleteCreated, boolean overwrite) throws Exception {
+        var undone =
+                undo(new Revisions(row.first().revision(), row.last().revision()), deleteCreated, overwrite, false);
+        assertThat(undone.plan().unrecoverable()).isEmpty();
+        return undone;
+    }
+
+    private static Undone undo(Revisions revisions, boolean deleteCreated, boolean overwrite, boolean dropUnknownFields)
+            throws Exception {
         try (var current = SnapshotFile.open(cluster.saveSnapshot());
                 var client = connect()) {
             var plan = new UndoPlanner(
                             new InferredHistory(readLog(), Optional.of(current.read())),
                             Optional.of(EncryptionConfiguration.parse(ENCRYPTION)),
                             client,
-                            new UndeleteOptions(false, overwrite, Optional.empty(), false, false, false),
+                            new UndeleteOptions(false, overwrite, Optional.empty(), false, dropUnknownFields, false),
                             deleteCreated)
-                    .plan(row.first().revision(), row.last().revision(), "");
-            assertThat(plan.unrecoverable()).isEmpty();
+                    .plan(revisions.first(), revisions.last(), "");
             return new Undone(plan, UndeleteExecutor.execute(plan, client, Duration.ZERO, _ -> {}));
         }
     }

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 public final class OperatorShell {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\b[A-Z]{2,}\\b");
     private static final Pattern ASKS_FOR_CONFIRMATION =
-            Pattern.compile("^runbook (apply|resume|rollback|revert|unlock|runs clean|undelete)\\b");
+            Pattern.compile("^runbook (apply|resume|rollback|revert|unlock|runs clean|undelete|history undo)\\b");
 
     private final Path directory;
     private final Map<String, String> placeholders = new HashMap<>();
