@@ -14,6 +14,7 @@ import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.catalog.StoredNames;
 import dev.runbook.formats.json.JsonRecordMapper;
 import dev.runbook.runtime.journal.HostPlanFile;
+import dev.runbook.runtime.journal.MarkRevertedAction;
 import dev.runbook.runtime.journal.RevertPathAction;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.WithheldAction;
@@ -88,6 +89,8 @@ final class StoredNameCatalog {
                 WithheldAction.class,
                 "revert-action",
                 RevertPathAction.class,
+                "revert-mark",
+                MarkRevertedAction.class,
                 "saved-plan",
                 findDocumentType(SavedPlanFile.class),
                 "facts",
