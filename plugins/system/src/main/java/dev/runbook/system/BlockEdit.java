@@ -54,7 +54,7 @@ public record BlockEdit(
     public String apply(String content, String revealed) {
         var lines = ByteStrings.split(content, ByteStrings.ANY_LINE);
         var markers = findMarkers(lines);
-        int position = markers.isEmpty() ? -1 : markers.get(markers.size() - 2);
+        int position = markers.isEmpty() ? -1 : markers.getFirst();
         boolean usesCrLf = position >= 0 && lines.get(position).endsWith("\r\n");
         var blankLines = usesCrLf ? List.of("\n", "\r\n") : List.of("\n");
         if (position >= 0) {
@@ -80,7 +80,7 @@ public record BlockEdit(
     }
 
     /**
-     * Returns the positions of the marker lines, which must form pairs. With a stray marker, Ansible takes the lines of
+     * Returns the positions of the marker lines, which must form one pair. With a stray marker, Ansible takes the lines of
      * the user for a part of the block, and deletes them. An editor may have converted or removed a marker's line break.
      */
     private List<Integer> findMarkers(List<String> lines) {
@@ -97,6 +97,10 @@ public record BlockEdit(
         }
         if (positions.size() % 2 == 1) {
             throw refuseMarker(positions.getLast());
+        }
+        if (positions.size() > 2) {
+            throw new IllegalArgumentException("the file has a second block with the same markers in line "
+                    + (positions.get(2) + 1) + "; remove one of the blocks, or give it another marker");
         }
         return positions;
     }

@@ -42,6 +42,11 @@ public final class ReplaceStep extends FileStepType<ReplaceStep.Parameters> {
             @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup) {
         public Parameters {
             PathSteps.checkEditParameters(path, Optional.empty(), Optional.empty(), validate);
+            if (regexp.isEmpty()) {
+                throw new IllegalArgumentException("`regexp` is empty, so it would match between all characters");
+            }
+            after = after.filter(text -> !text.isEmpty());
+            before = before.filter(text -> !text.isEmpty());
             var _ = PythonPattern.forText(regexp, "m").expand(replace, _ -> "");
         }
     }

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,6 +47,20 @@ class FileParametersTest extends LocalShellsTestBase {
                 + " %s\"}");
         assertThat(getFailure(result).summary()).contains("another program changed " + file);
         assertThat(file).hasContent("tiger-lily\n" + "other\n".repeat(4));
+    }
+
+    @Test
+    void keepsModeAndFileThatAnotherProgramSetsDuringStep() throws Exception {
+        var restricted = apply(
+                "steps:\n- lineinfile: {path: DIR/app.conf, line: ours, validate: \"sh -c 'chmod 600 DIR/app.conf' %s\"}");
+        assertThat(getFailure(restricted).summary()).contains("another program has changed the owner or mode");
+        assertThat(file).hasContent("tiger-lily\n");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+
+        var created = apply(
+                "steps:\n- copy: {dest: DIR/new, content: ours, force: false, validate: \"sh -c 'echo other >DIR/new' %s\"}");
+        assertThat(getFailure(created).summary()).contains("another program has created");
+        assertThat(directory.resolve("new")).hasContent("other\n");
     }
 
     @Test

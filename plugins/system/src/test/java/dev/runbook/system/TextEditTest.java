@@ -47,6 +47,12 @@ class TextEditTest {
     }
 
     @Test
+    void refusesSecondBlock() {
+        var edit = new BlockEdit(SecretText.of(""), "<", ">", Optional.empty(), Optional.empty(), false, false);
+        assertThatThrownBy(() -> edit.apply("<\nold\n>\n<\nnew\n>\n", "")).hasMessageContaining("second block");
+    }
+
+    @Test
     void endsRegularExpressionThatBacktracksWithoutEnd() {
         var slow = Optional.of("(.*a){20}b");
         var line = SecretText.of("x");

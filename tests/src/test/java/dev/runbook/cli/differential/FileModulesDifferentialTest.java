@@ -99,7 +99,7 @@ class FileModulesDifferentialTest {
         /** A documented difference, which TextEditTest covers: such a file is refused. */
         boolean hasStrayMarker() {
             var markers = content.lines().filter(List.of(BEGIN, END)::contains).collect(Collectors.joining());
-            return !markers.replace(BEGIN + END, "").isEmpty();
+            return !List.of("", BEGIN + END).contains(markers);
         }
 
         /** A documented difference: Ansible miscounts the lines of other text than ASCII, and fails at the end of a file. */

@@ -101,10 +101,13 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
         return new PathAction(PathResolution.tidy(path), goal);
     }
 
-    /** Sets the owner and the group, and the mode if the argument has one. A link or a removal accepts none. */
+    /** Sets the mode, the owner and the group that the argument has. A link, a removal and an installation accept none. */
     public PathAction withAttributes(RequestedFileAttributes other) {
-        requireSupport("an owner or a mode", other.isEmpty() || !(goal instanceof Link || goal instanceof Absent));
-        return new PathAction(path, goal, other.withMode(other.mode().or(attributes::mode)), options);
+        requireSupport("an owner or a mode", other.isEmpty() || !(goal instanceof Link || goal instanceof Absent || goal instanceof WorkFile));
+        var owner = other.formatOwner().isPresent() ? other : attributes;
+        var group = other.formatGroup().isPresent() ? other : attributes;
+        var merged = new RequestedFileAttributes(other.mode().or(attributes::mode), owner.owner(), group.group(), owner.ownerName(), group.groupName());
+        return new PathAction(path, goal, merged, options);
     }
 
     private void requireSupport(String option, boolean isSupported) {
@@ -114,7 +117,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
     }
 
     private boolean isWrite() {
-        return goal instanceof Text || goal instanceof Upload || goal instanceof Copy || goal instanceof WorkFile;
+        return goal instanceof Text || goal instanceof Upload || goal instanceof Copy;
     }
 
     /** Sets the mode, in octal or symbolic. Throws an IllegalArgumentException if the mode is invalid. */
@@ -173,6 +176,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
      * @param workPath an unused path in a {@linkplain Effect.CreatesDirectory directory of the run} on the same mount
      */
     public PathAction retainingOriginalAt(String workPath) {
+        requireSupport("a work path", isWrite() || goal instanceof Edit || goal instanceof WorkFile);
         return with(new WriteOptions(
                 options.keepsExisting(),
                 options.validator(),

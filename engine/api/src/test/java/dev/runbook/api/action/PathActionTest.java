@@ -40,6 +40,9 @@ class PathActionTest {
                         .withAttributes(owner)
                         .describe())
                 .isEqualTo("write /a (mode 0600, owner app)");
+        var mode = RequestedFileAttributes.NONE.withMode(Optional.of("0700"));
+        assertThat(PathAction.directory("/a").withAttributes(owner).withAttributes(mode).describe())
+                .endsWith("(mode 0700, owner app)");
     }
 
     @Test
@@ -50,6 +53,8 @@ class PathActionTest {
                 () -> PathAction.link("/a", "b").keepingExisting(true),
                 () -> PathAction.link("/a", "b").withMode("0600"),
                 () -> PathAction.directory("/a").keepingExisting(true),
+                () -> PathAction.install("/work/a", "/a").keepingExisting(true),
+                () -> PathAction.remove("/a").retainingOriginalAt("/work/a"),
                 () -> PathAction.remove("/a").expecting(WriteOptions.MISSING),
                 () -> PathAction.remove("/a").validatedBy(Optional.of("true %s")))) {
             assertThatIllegalArgumentException().isThrownBy(change);

@@ -402,6 +402,7 @@ rb_write_file() { # record path mode uid gid name-in-directory public|secret|bas
         rb_open_entry || rb_refuse "cannot read $rb_path: permission denied"
         rb_require_edited_version "$rb_pinned"
         rb_read_attributes "$rb_pinned"
+        rb_seen_attributes="$rb_old_mode $rb_old_uid $rb_old_gid"
         if [ "$rb_old_size" = "$9" ]; then
             rb_compute_sha256 "$rb_pinned"
             if [ "$rb_sum" = "${10}" ]; then
@@ -446,6 +447,12 @@ rb_write_file() { # record path mode uid gid name-in-directory public|secret|bas
         rb_apply_attributes_to_new_path "$rb_held/new" "$rb_staged_mode" "$4" "$5"
     fi
     [ -z "$rb_validator" ] || rb_validate_staged_file "$7"
+    # Others may have created or restricted the file while the content was copied or validated.
+    if [ -z "$rb_replaces_file" ]; then
+        [ "$rb_if_exists" != keep ] || [ ! -f "$rb_leaf" ] || rb_fail "another program has created $rb_path during the step"
+    elif [ -n "$rb_validator" ] && [ "$(rb_stat_entry '%a %u %g' "$rb_pinned")" != "$rb_seen_attributes" ]; then
+        rb_fail "another program has changed the owner or mode of $rb_path during the step"
+    fi
     if [ "$7" = secret ]; then rb_install_staged_path secret; else rb_install_staged_path public; fi
 }
 
