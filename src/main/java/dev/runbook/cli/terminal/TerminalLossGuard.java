@@ -1,8 +1,8 @@
 package dev.runbook.cli.terminal;
 
+import dev.runbook.formats.io.BulkOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Arrays;
@@ -41,11 +41,7 @@ public final class TerminalLossGuard {
     }
 
     private PrintStream wrap(PrintStream target) {
-        var queued = new OutputStream() {
-            @Override
-            public void write(int value) throws IOException {
-                enqueue(target, new byte[] {(byte) value});
-            }
+        var queued = new BulkOutputStream() {
 
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {

@@ -15,6 +15,7 @@ import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.formats.crypto.BackupCryptoException.FailureKind;
+import dev.runbook.formats.io.BulkInputStream;
 import io.airlift.compress.v3.zstd.ZstdInputStream;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -153,7 +154,7 @@ public final class DecodingStreams {
      * Wraps a decrypting or decompressing stream and translates its format errors into user-facing messages. After one
      * failure every read fails, because the underlying library might otherwise continue past the corrupt data.
      */
-    private static final class ErrorTranslatingInputStream extends InputStream {
+    private static final class ErrorTranslatingInputStream extends BulkInputStream {
         private final InputStream decoder;
         private final ErrorRecordingInputStream source;
         private final Function<Exception, BackupCryptoException> errorTranslator;
@@ -166,12 +167,6 @@ public final class DecodingStreams {
             this.decoder = decoder;
             this.source = source;
             this.errorTranslator = errorTranslator;
-        }
-
-        @Override
-        public int read() throws IOException {
-            var single = new byte[1];
-            return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
         }
 
         @Override

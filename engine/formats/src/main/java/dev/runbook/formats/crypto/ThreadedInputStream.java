@@ -1,11 +1,12 @@
 package dev.runbook.formats.crypto;
 
+import dev.runbook.formats.io.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /** An input stream that reads ahead on a background thread. Closing the stream closes the source. */
-final class ThreadedInputStream extends InputStream {
+final class ThreadedInputStream extends BulkInputStream {
     private final BoundedBufferPool buffers = new BoundedBufferPool();
     private final InputStream source;
     private final StreamWorker reader;
@@ -29,12 +30,6 @@ final class ThreadedInputStream extends InputStream {
                 buffers.submit(buffer);
             }
         }
-    }
-
-    @Override
-    public int read() throws IOException {
-        var single = new byte[1];
-        return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
     }
 
     @Override

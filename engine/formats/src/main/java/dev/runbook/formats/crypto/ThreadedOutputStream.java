@@ -1,5 +1,6 @@
 package dev.runbook.formats.crypto;
 
+import dev.runbook.formats.io.BulkOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -9,7 +10,7 @@ import java.nio.ByteBuffer;
  * error is reported by a later write or, at the latest, on close. Closing this stream waits for all pending writes and
  * closes the underlying stream.
  */
-final class ThreadedOutputStream extends OutputStream {
+final class ThreadedOutputStream extends BulkOutputStream {
     private final BoundedBufferPool buffers = new BoundedBufferPool();
     private final StreamWorker writer;
     private ByteBuffer current = BoundedBufferPool.END;
@@ -26,11 +27,6 @@ final class ThreadedOutputStream extends OutputStream {
                 buffers.release(next);
             }
         }
-    }
-
-    @Override
-    public void write(int single) throws IOException {
-        write(new byte[] {(byte) single}, 0, 1);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.runbook.formats.crypto;
 
+import dev.runbook.formats.io.BulkInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -9,7 +10,7 @@ import java.nio.ByteOrder;
  * Removes skippable frames, which pzstd writes, from a zstd stream (RFC 8878, section 3.1). The zstd library skips such
  * frames only when it uses native code. Data that is not a valid frame is passed through for the library to reject.
  */
-final class ZstdSkippableFrameFilter extends InputStream {
+final class ZstdSkippableFrameFilter extends BulkInputStream {
     private static final int MAX_HEADER_LENGTH = 18;
     private static final int MAGIC = 4;
     private static final int BLOCK_HEADER = 3;
@@ -34,12 +35,6 @@ final class ZstdSkippableFrameFilter extends InputStream {
 
     ZstdSkippableFrameFilter(InputStream source) {
         this.source = source;
-    }
-
-    @Override
-    public int read() throws IOException {
-        var single = new byte[1];
-        return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
     }
 
     @Override

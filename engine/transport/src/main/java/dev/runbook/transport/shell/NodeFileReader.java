@@ -3,6 +3,7 @@ package dev.runbook.transport.shell;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.formats.crypto.AgeDecryptionKeys;
 import dev.runbook.formats.crypto.DecodingStreams;
+import dev.runbook.formats.io.BulkInputStream;
 import dev.runbook.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.transport.shell.script.ScriptArguments;
 import dev.runbook.transport.shell.wire.BytePipe;
@@ -23,7 +24,7 @@ import java.util.List;
  * is slower than a local network. On a host that has only gzip, the transfer therefore starts uncompressed, and
  * continues with gzip once the link has turned out to be slow.
  */
-public final class NodeFileReader extends InputStream {
+public final class NodeFileReader extends BulkInputStream {
     /** The time in which the host must start to send, which allows for a slow or busy disk. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
@@ -82,12 +83,6 @@ public final class NodeFileReader extends InputStream {
                 ? bytes
                 : DecodingStreams.openEncodedOrPlain(path, bytes, AgeDecryptionKeys.NONE);
         return new RemoteStream(shell, content, begin.arguments().contains("has-gzip"));
-    }
-
-    @Override
-    public int read() throws IOException {
-        var single = new byte[1];
-        return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
     }
 
     @Override

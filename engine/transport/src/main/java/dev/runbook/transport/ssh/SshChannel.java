@@ -1,5 +1,6 @@
 package dev.runbook.transport.ssh;
 
+import dev.runbook.formats.io.BulkOutputStream;
 import dev.runbook.transport.shell.wire.ProcessTermination;
 import dev.runbook.transport.shell.wire.RemoteProcessChannel;
 import java.io.IOException;
@@ -83,7 +84,7 @@ final class SshChannel implements RemoteProcessChannel {
      * packets at a time, so a thread that blocked on each adjustment would wake thousands of times per second. sshj
      * also limits such a wait to the connection timeout, which a slow disk can exceed.
      */
-    private static final class FlowControlledOutputStream extends OutputStream {
+    private static final class FlowControlledOutputStream extends BulkOutputStream {
         private static final Duration PAUSE = Duration.ofMillis(1);
 
         /**
@@ -100,11 +101,6 @@ final class SshChannel implements RemoteProcessChannel {
             this.command = command;
             this.out = command.getOutputStream();
             this.minChunkSize = Math.clamp(command.getRemoteWinSize() / 4, 1, command.getRemoteMaxPacketSize());
-        }
-
-        @Override
-        public void write(int single) throws IOException {
-            write(new byte[] {(byte) single}, 0, 1);
         }
 
         @Override

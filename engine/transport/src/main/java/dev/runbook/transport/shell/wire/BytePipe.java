@@ -1,8 +1,9 @@
 package dev.runbook.transport.shell.wire;
 
+import dev.runbook.formats.io.BulkInputStream;
+import dev.runbook.formats.io.BulkOutputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * Passes bytes from the thread that reads a connection to a consumer thread. Unlike the JDK's piped streams, this pipe
  * has a read timeout, so a hung host cannot block the consumer forever.
  */
-public final class BytePipe extends InputStream {
+public final class BytePipe extends BulkInputStream {
     private static final int BLOCK_SIZE = 1 << 16;
     private static final int MAX_QUEUED_BLOCKS = 64;
     private static final byte[] END = {};
@@ -35,11 +36,7 @@ public final class BytePipe extends InputStream {
     /** Returns the write end of the pipe. Closing the write end signals end of stream to the reader. */
     public OutputStream openOutputStream() {
         return new BufferedOutputStream(
-                new OutputStream() {
-                    @Override
-                    public void write(int single) throws IOException {
-                        putBlock(new byte[] {(byte) single});
-                    }
+                new BulkOutputStream() {
 
                     @Override
                     public void write(byte[] bytes, int from, int count) throws IOException {
@@ -63,12 +60,6 @@ public final class BytePipe extends InputStream {
         } catch (InterruptedException e) {
             throw newInterruptedException();
         }
-    }
-
-    @Override
-    public int read() throws IOException {
-        var single = new byte[1];
-        return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
     }
 
     @Override

@@ -19,6 +19,7 @@ import dev.runbook.formats.crypto.AgeDecryptionKeys;
 import dev.runbook.formats.crypto.AllowedSigners;
 import dev.runbook.formats.crypto.BackupCryptoException;
 import dev.runbook.formats.crypto.DecodingStreams;
+import dev.runbook.formats.io.BulkOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -113,13 +114,8 @@ public final class BackupFetcher {
         var arena = Arena.ofShared();
         try {
             var bytes = arena.allocate(manifest.stored().plainSize(), Long.BYTES);
-            downloadAndVerify(backup, manifest, new OutputStream() {
+            downloadAndVerify(backup, manifest, new BulkOutputStream() {
                 private long written;
-
-                @Override
-                public void write(int value) {
-                    write(new byte[] {(byte) value}, 0, 1);
-                }
 
                 @Override
                 public void write(byte[] buffer, int from, int count) {

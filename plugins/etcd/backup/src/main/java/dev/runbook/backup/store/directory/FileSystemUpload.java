@@ -2,6 +2,7 @@ package dev.runbook.backup.store.directory;
 
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.ObjectUpload;
+import dev.runbook.formats.io.BulkOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -36,11 +37,7 @@ final class FileSystemUpload implements ObjectUpload {
 
     @Override
     public OutputStream outputStream() {
-        return new OutputStream() {
-            @Override
-            public void write(int value) throws IOException {
-                write(new byte[] {(byte) value}, 0, 1);
-            }
+        return new BulkOutputStream() {
 
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {

@@ -2,14 +2,14 @@ package dev.runbook.backup.store.s3;
 
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.BackupStoreException.FailureKind;
+import dev.runbook.formats.io.BulkInputStream;
 import dev.runbook.transport.shell.wire.Deadline;
 import java.io.IOException;
-import java.io.InputStream;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /** Reads an S3 object. If the connection is lost, reconnects and continues at the same position. */
-final class S3Reader extends InputStream {
+final class S3Reader extends BulkInputStream {
     /** The number of bytes that must be downloaded over one connection before the count of failed attempts is reset. */
     private static final long MIN_PROGRESS_BYTES = 1 << 20;
 
@@ -31,12 +31,6 @@ final class S3Reader extends InputStream {
                 s3 -> s3.getObject(request -> request.bucket(bucket.name()).key(bucket.toKey(name))));
         this.size = stream.response().contentLength();
         this.etag = stream.response().eTag();
-    }
-
-    @Override
-    public int read() throws IOException {
-        var one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

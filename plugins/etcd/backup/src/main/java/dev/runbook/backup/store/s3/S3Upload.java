@@ -3,6 +3,7 @@ package dev.runbook.backup.store.s3;
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.BackupStoreException.FailureKind;
 import dev.runbook.backup.store.ObjectUpload;
+import dev.runbook.formats.io.BulkOutputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Map;
@@ -33,11 +34,7 @@ final class S3Upload implements ObjectUpload {
 
     @Override
     public OutputStream outputStream() {
-        return new OutputStream() {
-            @Override
-            public void write(int value) throws BackupStoreException {
-                write(new byte[] {(byte) value}, 0, 1);
-            }
+        return new BulkOutputStream() {
 
             @Override
             public void write(byte[] bytes, int offset, int length) throws BackupStoreException {

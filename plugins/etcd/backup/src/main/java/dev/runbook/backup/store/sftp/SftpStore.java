@@ -6,6 +6,7 @@ import dev.runbook.backup.store.BackupStoreException.FailureKind;
 import dev.runbook.backup.store.ObjectNameValidator;
 import dev.runbook.backup.store.ObjectUpload;
 import dev.runbook.backup.store.StoredObject;
+import dev.runbook.formats.io.BulkInputStream;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -173,7 +174,7 @@ public final class SftpStore implements BackupStore {
     }
 
     /** Reads an object over SFTP with many read requests in flight. */
-    private static final class SftpReader extends InputStream {
+    private static final class SftpReader extends BulkInputStream {
         private final RemoteFile file;
         private final String objectUrl;
         private final InputStream readAhead;
@@ -185,12 +186,6 @@ public final class SftpStore implements BackupStore {
             this.objectUrl = objectUrl;
             this.size = file.length();
             this.readAhead = file.new ReadAheadRemoteFileInputStream(SftpUpload.IN_FLIGHT);
-        }
-
-        @Override
-        public int read() throws IOException {
-            var one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.runbook.backup.store.sftp;
 
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.ObjectUpload;
+import dev.runbook.formats.io.BulkOutputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -53,16 +54,11 @@ final class SftpUpload implements ObjectUpload {
     }
 
     /** Splits the written data into SFTP write requests that are small enough for the server to accept. */
-    private final class ChunkingOutputStream extends OutputStream {
+    private final class ChunkingOutputStream extends BulkOutputStream {
         private final OutputStream requests;
 
         ChunkingOutputStream(OutputStream requests) {
             this.requests = requests;
-        }
-
-        @Override
-        public void write(int value) throws IOException {
-            write(new byte[] {(byte) value}, 0, 1);
         }
 
         @Override
