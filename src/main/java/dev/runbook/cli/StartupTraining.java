@@ -7,6 +7,7 @@ import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.io.Resources;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;
 import dev.runbook.transport.Node;
@@ -15,13 +16,11 @@ import dev.runbook.transport.factory.NodeFactory;
 import dev.runbook.transport.shell.script.ShellSettings;
 import dev.runbook.transport.ssh.SshSettings;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -74,17 +73,15 @@ public final class StartupTraining {
     }
 
     /** Loads the classes that only connections to real hosts and members need. See src/dist/list-startup-classes. */
-    private static void loadListedClasses() throws IOException {
-        try (var list = Objects.requireNonNull(StartupTraining.class.getResourceAsStream("startup-classes.txt"))) {
-            for (var name : new String(list.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList()) {
-                try {
-                    Class.forName(name, false, StartupTraining.class.getClassLoader());
-                } catch (ClassNotFoundException | LinkageError e) {
-                    // The list may come from another platform or from older libraries.
-                    System.err.println("not cached: " + e);
-                }
+    private static void loadListedClasses() {
+        for (var name : Resources.readText(StartupTraining.class, "startup-classes.txt")
+                .lines()
+                .toList()) {
+            try {
+                Class.forName(name, false, StartupTraining.class.getClassLoader());
+            } catch (ClassNotFoundException | LinkageError e) {
+                // The list may come from another platform or from older libraries.
+                System.err.println("not cached: " + e);
             }
         }
     }

@@ -5,13 +5,10 @@ import static java.util.stream.Collectors.joining;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
+import dev.runbook.formats.io.Resources;
 import dev.runbook.language.InputDeclaration;
 import dev.runbook.language.RunbookOutline;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,7 +28,7 @@ final class BashCompletionScript {
         var options = AutoComplete.bash(program.name(), program.commandLine())
                 .replace("function _complete_runbook()", "function _runbook_complete_options()");
         return options
-                + readResource("runbooks.bash")
+                + Resources.readText(BashCompletionScript.class, "runbooks.bash")
                         .replace("@RUNBOOK_NAMES@", String.join(" ", names))
                         .replace("@RUNBOOK_COMMANDS@", formatCommandNames(commands))
                         .replace("@VALUE_OPTIONS@", formatOptionsWithValue(commands))
@@ -50,7 +47,8 @@ final class BashCompletionScript {
         // Replace the compopt alias with a function. An alias applies only to code that is parsed later, and zsh parses
         // a completion file all at once.
         var functions = generateForBash(program).replace("alias compopt=complete", "compopt() { :; }");
-        return "#compdef " + program.name() + "\n" + functions + readResource("runbooks.zsh");
+        return "#compdef " + program.name() + "\n" + functions
+                + Resources.readText(BashCompletionScript.class, "runbooks.zsh");
     }
 
     static boolean takesRunbook(CommandSpec command) {
@@ -93,13 +91,5 @@ final class BashCompletionScript {
                 .map(InputDeclaration::name)
                 .collect(joining(" "));
         return "    " + runbook + ") echo " + inputs + " ;;";
-    }
-
-    private static String readResource(String name) {
-        try (var resource = Objects.requireNonNull(BashCompletionScript.class.getResourceAsStream(name), name)) {
-            return new String(resource.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the resource " + name, e);
-        }
     }
 }

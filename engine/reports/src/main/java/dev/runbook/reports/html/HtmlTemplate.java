@@ -4,9 +4,8 @@ import com.samskivert.mustache.DefaultCollector;
 import com.samskivert.mustache.Mustache;
 import com.samskivert.mustache.Template;
 import dev.runbook.api.model.Sha256;
-import java.io.IOException;
+import dev.runbook.formats.io.Resources;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class HtmlTemplate {
-    private static final String STYLE = readResource(HtmlTemplate.class, "page.css");
+    private static final String STYLE = Resources.readText(HtmlTemplate.class, "page.css");
     private static final String STYLE_HASH = computeSha256(STYLE);
 
     private final Template template;
@@ -52,11 +51,11 @@ public final class HtmlTemplate {
                 .withLoader(partial -> new StringReader(
                         switch (partial) {
                             case "page.css" -> STYLE;
-                            case "verdict" -> readResource(HtmlTemplate.class, "verdict.mustache");
-                            case "body" -> readResource(owner, name + ".mustache");
-                            default -> readResource(owner, partial + ".mustache");
+                            case "verdict" -> Resources.readText(HtmlTemplate.class, "verdict.mustache");
+                            case "body" -> Resources.readText(owner, name + ".mustache");
+                            default -> Resources.readText(owner, partial + ".mustache");
                         }))
-                .compile(readResource(HtmlTemplate.class, "document.mustache"));
+                .compile(Resources.readText(HtmlTemplate.class, "document.mustache"));
     }
 
     static HtmlTemplate load(String name) {
@@ -130,14 +129,6 @@ public final class HtmlTemplate {
         return !Character.isISOControl(character)
                 && Character.getType(character) != Character.SURROGATE
                 && (character & 0xFFFE) != 0xFFFE;
-    }
-
-    private static String readResource(Class<?> owner, String name) {
-        try (var resource = Objects.requireNonNull(owner.getResourceAsStream(name), name)) {
-            return new String(resource.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static String computeSha256(String text) {

@@ -1,20 +1,16 @@
 package dev.runbook.simulation;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import dev.runbook.formats.io.Resources;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 
 /** Generates the files of a simulated host, modeled on kubeadm 1.31 and Debian's etcd-server package. */
 final class SimulatedFileGenerator {
     private static final String IMAGE_REGISTRY = "registry.k8s.io/";
     private static final String KUBERNETES_VERSION = "v1.31.4";
 
-    private static final String CERTIFICATE = readCertificate("certificate.pem");
-    private static final String CA_CERTIFICATE = readCertificate("authority.pem");
+    private static final String CERTIFICATE = Resources.readText(SimulatedFileGenerator.class, "certificate.pem");
+    private static final String CA_CERTIFICATE = Resources.readText(SimulatedFileGenerator.class, "authority.pem");
 
     private SimulatedFileGenerator() {}
 
@@ -166,13 +162,5 @@ final class SimulatedFileGenerator {
     /** Returns a self-signed placeholder certificate that is valid for 100 years. */
     static String selectPlaceholderCertificate(String path) {
         return path.matches(".*ca\\.\\w+") ? CA_CERTIFICATE : CERTIFICATE;
-    }
-
-    private static String readCertificate(String name) {
-        try (InputStream in = Objects.requireNonNull(SimulatedFileGenerator.class.getResourceAsStream(name), name)) {
-            return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read a bundled resource", e);
-        }
     }
 }

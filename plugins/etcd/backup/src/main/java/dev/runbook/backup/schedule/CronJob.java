@@ -1,15 +1,11 @@
 package dev.runbook.backup.schedule;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.runbook.etcd.objects.KubectlYamlWriter;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.runbook.formats.io.Resources;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
@@ -20,8 +16,8 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
  */
 record CronJob(String name, ObjectNode object) {
     static CronJob of(String template, String name) {
-        return new CronJob(name, (ObjectNode)
-                YAMLMapper.shared().readTree(readResource(template).replace("NAME", name)));
+        return new CronJob(name, (ObjectNode) YAMLMapper.shared()
+                .readTree(Resources.readText(CronJob.class, template).replace("NAME", name)));
     }
 
     CronJob withSchedule(String times, Optional<ZoneId> zone) throws InvalidScheduleException {
@@ -74,13 +70,5 @@ record CronJob(String name, ObjectNode object) {
         account.put("automountServiceAccountToken", false);
         return Map.of(
                 name + ".yml", header + KubectlYamlWriter.toYaml(account) + "---\n" + KubectlYamlWriter.toYaml(object));
-    }
-
-    static String readResource(String name) {
-        try (var stream = Objects.requireNonNull(CronJob.class.getResourceAsStream(name), name)) {
-            return new String(stream.readAllBytes(), UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("the runbook JAR is corrupt: cannot read " + name, e);
-        }
     }
 }

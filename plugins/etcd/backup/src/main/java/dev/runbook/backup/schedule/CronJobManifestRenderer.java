@@ -1,5 +1,6 @@
 package dev.runbook.backup.schedule;
 
+import dev.runbook.formats.io.Resources;
 import dev.runbook.transport.shell.script.ShellQuoter;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -61,7 +62,7 @@ public record CronJobManifestRenderer(ScheduledRun run, String image, List<Strin
             // Tolerate the failure of every index of the indexed Kubernetes Job, so that a failed run on one cluster
             // never prevents the runs on the other clusters.
             job.put("maxFailedIndexes", indexes);
-            var script = CronJob.readResource("each-cluster.sh");
+            var script = Resources.readText(CronJob.class, "each-cluster.sh");
             arguments.addAll(0, List.of("/bin/sh", "-c", script, "sh", CLUSTERS, Integer.toString(clusters.size())));
             cronJob.mountVolume("clusters", CLUSTERS, "configMap").put("name", run.name() + "-clusters");
         }
