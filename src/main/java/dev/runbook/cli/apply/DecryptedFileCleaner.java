@@ -2,6 +2,7 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.api.action.Effect;
 import dev.runbook.cli.terminal.TemporaryDirectory;
+import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.runner.RunIdentityGenerator;
 import dev.runbook.runner.RunLock;
 import dev.runbook.runner.RunStore;
@@ -12,7 +13,6 @@ import dev.runbook.runtime.journal.RunState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,9 +68,7 @@ public final class DecryptedFileCleaner {
         // Skip recording the temporary directory if the state directory is read-only, as in some containers. No later
         // process would clean up the temporary directory in that case.
         if (isWritable(store.tempDirectoryLinksPath())) {
-            Files.createDirectories(
-                    store.tempDirectoryLinksPath(),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(store.tempDirectoryLinksPath(), OwnerOnly.DIRECTORY);
             Files.createSymbolicLink(link, path);
         }
         return scratch;

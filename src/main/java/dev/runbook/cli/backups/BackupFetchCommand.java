@@ -7,6 +7,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.model.BackupTarget;
+import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.reporting.json.BackupJsonOutput;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
@@ -85,8 +85,7 @@ final class BackupFetchCommand implements Callable<Integer> {
                 requireFileAbsent(directory.resolve(host + extension));
             }
         }
-        Files.createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(directory, OwnerOnly.DIRECTORY);
         for (var host : hosts.entrySet()) {
             var source = host.getValue().source();
             var tar = directory.resolve(host.getKey() + ".tar");
@@ -109,11 +108,10 @@ final class BackupFetchCommand implements Callable<Integer> {
 
     private static void writeArchive(BackupFetcher.FetchedHostArchive part, Path target)
             throws IOException, UsageException {
-        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
         writeDecryptedFile(
                 target,
                 file -> Files.write(
-                        Files.createFile(file, ownerOnly), part.tar().array()));
+                        Files.createFile(file, OwnerOnly.FILE), part.tar().array()));
     }
 
     @FunctionalInterface

@@ -12,12 +12,12 @@ import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.objects.TransientObjectFilter;
 import dev.runbook.etcd.store.MvccKeyValue;
+import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -95,8 +95,7 @@ final class SnapshotExtractCommand implements Callable<Integer> {
                 throw new UsageException(
                         directory + " already exists; choose another name, or move the existing directory");
             }
-            Files.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(directory, OwnerOnly.DIRECTORY);
             TransientObjectFilter controllerOwned = new TransientObjectFilter();
             for (MvccKeyValue key : keys) {
                 controllerOwned.registerPossibleOwner(StoredObject.of(decryption.decryptValueIfPossible(key)));

@@ -1,11 +1,11 @@
 package dev.runbook.cli.snapshot;
 
+import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /** Creates owner-only files for snapshot content, which may contain secrets. Never overwrites an existing file. */
 final class SnapshotOutputFile {
@@ -13,7 +13,7 @@ final class SnapshotOutputFile {
 
     static void create(Path path) throws IOException, UsageException {
         try {
-            Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.createFile(path, OwnerOnly.FILE);
         } catch (FileAlreadyExistsException e) {
             throw new UsageException(path + " already exists; choose another name, or move the existing file");
         }

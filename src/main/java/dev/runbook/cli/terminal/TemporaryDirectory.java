@@ -1,6 +1,7 @@
 package dev.runbook.cli.terminal;
 
 import dev.runbook.backup.catalog.BackupDownloadCache;
+import dev.runbook.formats.io.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -11,7 +12,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.UUID;
@@ -89,8 +89,7 @@ public final class TemporaryDirectory implements AutoCloseable, BackupDownloadCa
             OWNED.add(path);
             Runtime.getRuntime()
                     .addShutdownHook(Thread.ofPlatform().name("scratch").unstarted(this::closeAtExit));
-            Files.createDirectories(
-                    path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(path, OwnerOnly.DIRECTORY);
             // Acquire the lock before giving the lock file its final name. Otherwise, another process could see it
             // unlocked and delete the directory.
             var pending = path.resolve(LOCK + ".new");

@@ -2,6 +2,7 @@ package dev.runbook.runner;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.runtime.execute.LocalPathRewriter;
 import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.journal.RunEvent;
@@ -13,7 +14,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -69,23 +69,21 @@ public final class RunStore {
      * Creates a run's directories with access for the current user only, because artifacts can contain secrets. A run can start only once, even if two processes try at the same time.
      */
     void create(RunIdentity run) throws UsageException, IOException {
-        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-        Files.createDirectories(directory.resolve("runs"), ownerOnly);
+        Files.createDirectories(directory.resolve("runs"), OwnerOnly.DIRECTORY);
         try {
-            Files.createDirectory(runDirectory(run.id()), ownerOnly);
+            Files.createDirectory(runDirectory(run.id()), OwnerOnly.DIRECTORY);
         } catch (FileAlreadyExistsException e) {
             throw new UsageException(
                     "run " + run.id() + " has already started, and a plan can be applied only once; create a new plan");
         }
         // Create the artifact directory separately. It may be outside the run's directory if the plan was saved with a
         // different state directory.
-        Files.createDirectories(run.artifacts(), ownerOnly);
+        Files.createDirectories(run.artifacts(), OwnerOnly.DIRECTORY);
     }
 
     /** Creates, if necessary, the directory for a run that started on another machine or lost its local journal. */
     public void createRunDirectoryForTakeover(String run) throws IOException {
-        Files.createDirectories(
-                runDirectory(run), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(runDirectory(run), OwnerOnly.DIRECTORY);
     }
 
     /** Returns the IDs of the runs that have a journal, newest first. */

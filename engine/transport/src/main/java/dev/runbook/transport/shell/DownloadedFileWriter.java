@@ -2,6 +2,7 @@ package dev.runbook.transport.shell;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Sha256;
+import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.transport.LargeFileCopier;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -24,15 +24,13 @@ public final class DownloadedFileWriter {
 
     static OutputStream createPrivateFile(Path path) throws IOException {
         var options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
-        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-        return Channels.newOutputStream(FileChannel.open(path, options, ownerOnly));
+        return Channels.newOutputStream(FileChannel.open(path, options, OwnerOnly.FILE));
     }
 
     /** Creates the missing parent directories of a file, accessible only to the owner. */
     static void createParentDirectories(Path file) throws IOException {
         Files.createDirectories(
-                Optional.ofNullable(file.toAbsolutePath().getParent()).orElseThrow(),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                Optional.ofNullable(file.toAbsolutePath().getParent()).orElseThrow(), OwnerOnly.DIRECTORY);
     }
 
     /** Syncs a completely downloaded file to disk and gives it its final name. Fails if the target already exists. */

@@ -1,6 +1,7 @@
 package dev.runbook.transport.ssh;
 
 import dev.runbook.api.model.Sha256;
+import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.formats.ssh.SshPatternList;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,12 +81,11 @@ final class KnownHosts {
         try {
             var directory = file.toAbsolutePath().getParent();
             if (directory != null && !Files.exists(directory)) {
-                var ownerOnly = PosixFilePermissions.fromString("rwx------");
-                Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(ownerOnly));
+                var OwnerOnly.FILE = PosixFilePermissions.fromString("rwx------");
+                Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(OwnerOnly.FILE));
             }
             var options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-            var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-            try (var channel = FileChannel.open(file, options, ownerOnly);
+            try (var channel = FileChannel.open(file, options, OwnerOnly.FILE);
                     // Keep this channel open, because closing any descriptor of the file releases the lock.
                     var reader = FileChannel.open(file, StandardOpenOption.READ);
                     var _ = channel.lock()) {

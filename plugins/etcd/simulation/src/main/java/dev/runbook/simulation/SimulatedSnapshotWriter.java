@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.etcd.wal.WalFrame;
+import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.simulation.files.BboltFileBuilder;
 import io.etcd.jetcd.api.KeyValue;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.SortedMap;
 
@@ -34,7 +34,7 @@ final class SimulatedSnapshotWriter {
                 "members", buildMemberBucket(store)));
         var part = target.resolveSibling(target.getFileName() + ".part");
         Files.deleteIfExists(part);
-        Files.createFile(part, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(part, OwnerOnly.FILE);
         Files.write(part, bytes);
         Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }

@@ -11,10 +11,10 @@ import dev.runbook.controlplane.step.BackupResolver;
 import dev.runbook.controlplane.step.SignatureStatus;
 import dev.runbook.controlplane.step.SnapshotFacts;
 import dev.runbook.formats.crypto.BackupCryptoException;
+import dev.runbook.formats.io.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -250,10 +250,7 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
     public synchronized Path writePrivateFile(String name, byte[] content) throws IOException {
         scratch.ensureExists();
         var file = Files.createTempDirectory(scratch.path(), "file").resolve(name);
-        return Files.write(
-                Files.createFile(
-                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
-                content);
+        return Files.write(Files.createFile(file, OwnerOnly.FILE), content);
     }
 
     private static IOException appendHint(IOException cause) {

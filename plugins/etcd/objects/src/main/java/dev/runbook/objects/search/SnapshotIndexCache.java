@@ -5,6 +5,7 @@ import dev.runbook.formats.crypto.AgeDecryptionKeys;
 import dev.runbook.formats.crypto.AgeRecipients;
 import dev.runbook.formats.crypto.DecodingStreams;
 import dev.runbook.formats.crypto.EncodingStreams;
+import dev.runbook.formats.io.OwnerOnly;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -53,8 +53,7 @@ public record SnapshotIndexCache(Path directory, AgeDecryptionKeys identities) {
     }
 
     void write(TimestampedSnapshot snapshot, List<ObjectIndexEntry> entries) throws IOException {
-        Files.createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(directory, OwnerOnly.DIRECTORY);
         var tempFile = Files.createTempFile(directory, "index", ".part");
         try {
             try (var file = Files.newOutputStream(tempFile);

@@ -6,6 +6,7 @@ import dev.runbook.backup.store.BackupStoreException.FailureKind;
 import dev.runbook.backup.store.ObjectNameValidator;
 import dev.runbook.backup.store.ObjectUpload;
 import dev.runbook.backup.store.StoredObject;
+import dev.runbook.formats.io.OwnerOnly;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -17,7 +18,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -131,9 +131,7 @@ public final class FileSystemBackupStore implements BackupStore {
                 directory = directory.getParent()) {
             missing.push(directory);
         }
-        Files.createDirectories(
-                file.resolveSibling("."),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(file.resolveSibling("."), OwnerOnly.DIRECTORY);
         for (var directory : missing) {
             FileSystemUpload.syncDirectory(directory.resolveSibling("."));
         }

@@ -3,6 +3,7 @@ package dev.runbook.backup.store.directory;
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.ObjectUpload;
 import dev.runbook.formats.io.BulkOutputStream;
+import dev.runbook.formats.io.OwnerOnly;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -12,7 +13,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.UUID;
 
@@ -27,9 +27,7 @@ final class FileSystemUpload implements ObjectUpload {
         this.partialFile = file.resolveSibling("." + file.getFileName() + ".part-"
                 + UUID.randomUUID().toString().substring(0, 8));
         this.channel = FileChannel.open(
-                partialFile,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                partialFile, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.FILE);
         // Delete the hidden temporary file when the JVM exits, so that Ctrl-C does not leave behind a partial snapshot,
         // which contains Secrets.
         partialFile.toFile().deleteOnExit();
