@@ -2,8 +2,6 @@ package dev.runbook.fleet;
 
 /** Thrown when a test cluster cannot be created, reached or used. The message suggests a fix if one is known. */
 public final class TestClusterException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public TestClusterException(String message) {
         super(message);
     }

@@ -35,8 +35,6 @@ final class PythonLiteralParser {
     }
 
     private static final class InvalidLiteralException extends Exception {
-        private static final long serialVersionUID = 1;
-
         InvalidLiteralException() {
             super("not a Python literal", null, false, false);
         }

@@ -20,8 +20,6 @@ import java.util.SequencedMap;
 final class PlaybookHostReader implements HostReader, AutoCloseable {
     /** Ends an expansion because a host cannot be read. */
     static final class UnreadableHostException extends IllegalStateException {
-        private static final long serialVersionUID = 1L;
-
         final transient List<Problem> problems;
 
         UnreadableHostException(List<Problem> problems) {

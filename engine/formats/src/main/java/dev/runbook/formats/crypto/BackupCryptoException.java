@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** Thrown, also by streams, when a file cannot be encrypted, decrypted, decompressed, signed or verified. */
 public final class BackupCryptoException extends IOException {
-    private static final long serialVersionUID = 1;
-
     public enum FailureKind {
         /** The file is encrypted, and no identity or passphrase of the required kind was provided. */
         LOCKED,

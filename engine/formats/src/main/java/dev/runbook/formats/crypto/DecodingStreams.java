@@ -193,8 +193,6 @@ public final class DecodingStreams {
     private record AgeFileKeyDecryptor(String name, AgeDecryptionKeys identities) implements RecipientStanzaReader {
         /** Wraps a failure so that it can pass through the age library, which propagates only security exceptions. */
         static final class KeyLookupException extends GeneralSecurityException {
-            private static final long serialVersionUID = 1;
-
             private final BackupCryptoException failure;
 
             KeyLookupException(BackupCryptoException failure) {

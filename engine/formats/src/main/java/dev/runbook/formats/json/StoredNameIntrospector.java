@@ -21,8 +21,6 @@ import tools.jackson.databind.jsontype.NamedType;
 
 /** Makes Jackson use the {@link StoredName} of a record, a record component or an enum constant. */
 final class StoredNameIntrospector extends JacksonAnnotationIntrospector {
-    private static final long serialVersionUID = 1;
-
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
     private interface KindProperty {}
 

@@ -38,8 +38,6 @@ record SopsFile(Mapping content, SourcePosition metadataPosition, Mapping metada
 
     /** Thrown when a value in a SOPS file was modified outside SOPS. */
     static final class IntegrityException extends Exception {
-        private static final long serialVersionUID = 1L;
-
         private final transient SourcePosition position;
 
         IntegrityException(SourcePosition position, String reason) {

@@ -11,8 +11,6 @@ public interface AnsibleVaultPasswordProvider {
     AnsibleVaultPasswordProvider NONE = _ -> List.of();
 
     final class PasswordUnavailableException extends Exception {
-        private static final long serialVersionUID = 1L;
-
         public PasswordUnavailableException(String reason) {
             super(reason);
         }

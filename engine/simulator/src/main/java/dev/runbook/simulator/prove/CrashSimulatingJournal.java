@@ -8,9 +8,7 @@ import java.util.Optional;
 /** An in-memory journal that can simulate a crash of the runbook process during a write. */
 final class CrashSimulatingJournal implements RunJournal {
     /** Thrown to simulate a crash of the runbook process. */
-    static final class SimulatedCrashException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-    }
+    static final class SimulatedCrashException extends RuntimeException {}
 
     private final List<RunEvent> records;
     private final Optional<FailureScenario.ProcessCrash> kill;

@@ -33,8 +33,6 @@ public final class TaskWatchdog {
 
     /** Thrown when a task was stopped before it had a result. The message gives the reason. */
     public static final class TaskStoppedException extends IOException {
-        private static final long serialVersionUID = 1L;
-
         private TaskStoppedException(String reason) {
             super(reason);
         }

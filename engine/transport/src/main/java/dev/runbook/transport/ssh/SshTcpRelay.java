@@ -29,8 +29,6 @@ record SshTcpRelay(RemoteProcessChannel channel) implements RemoteConnection {
     }
 
     static final class RelayConnectException extends IOException {
-        private static final long serialVersionUID = 1L;
-
         private final transient TunnelFailure failure;
 
         RelayConnectException(TunnelFailure.Kind kind, String text) {

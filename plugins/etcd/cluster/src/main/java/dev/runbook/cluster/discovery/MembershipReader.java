@@ -33,8 +33,6 @@ import tools.jackson.databind.JsonNode;
 public record MembershipReader(Node node, HostFacts facts) {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
-    private static final long serialVersionUID = 1L;
-
     /** Matches the key of an API server's lease, under any {@code --etcd-prefix}. */
     private static final Pattern LEASE = Pattern.compile("(/[^/]+){1,2}/masterleases/[^/]+");
 

@@ -45,8 +45,6 @@ public final class MemberDataFactCollector {
 
     /** Thrown when a member's data files are missing or corrupt, so that etcd could not start from them. */
     private static final class IncompleteDataException extends Exception {
-        private static final long serialVersionUID = 1L;
-
         IncompleteDataException(String reason) {
             super(reason);
         }

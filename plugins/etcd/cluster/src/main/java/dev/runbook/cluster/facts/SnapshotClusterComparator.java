@@ -220,8 +220,6 @@ public final class SnapshotClusterComparator {
 
     /** Wraps a checked exception so that it can be thrown from a callback of the etcd client. */
     private static final class SnapshotExceptionWrapper extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         private final transient InvalidSnapshotException corruption;
 
         private SnapshotExceptionWrapper(InvalidSnapshotException corruption) {

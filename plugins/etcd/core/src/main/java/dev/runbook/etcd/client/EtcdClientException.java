@@ -5,8 +5,6 @@ import java.util.Locale;
 
 /** Thrown when a request to an etcd member fails. The message is a single line that is shown to the user. */
 public final class EtcdClientException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     private final transient FailureReason reason;
 
     public EtcdClientException(FailureReason reason) {

@@ -2,8 +2,6 @@ package dev.runbook.etcd.history;
 
 /** Thrown when a point in time cannot be reconstructed. The message includes what can be reached instead. */
 public final class UnreachablePointException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     public enum Reason {
         /** No log continues the snapshot. */
         NO_MATCHING_LOG,

@@ -2,8 +2,6 @@ package dev.runbook.controlplane.action.execution;
 
 /** Thrown when no member can be backed up, because every member is either unreachable or unsuitable. */
 public final class NoSuitableMemberException extends Exception {
-    private static final long serialVersionUID = 1;
-
     private final String advice;
 
     /** Creates an exception whose message explains why each etcd endpoint cannot be backed up. */
