@@ -31,20 +31,12 @@ import java.util.stream.Stream;
  * them to a host. All other files are removed when the process exits, or by the next process if the first process was
  * killed.
  */
-public final class DecryptedFileCleaner {
+public record DecryptedFileCleaner(RunStore store, Clock clock) {
     /** How long decrypted files are kept for a saved plan that has not been applied. */
     private static final Duration SAVED_PLAN_LIFETIME = Duration.ofHours(24);
 
     private static final String SAVED_PLAN_MARKER = "saved-plan";
     private static final String RUN_PREFIX = "run-";
-
-    private final RunStore store;
-    private final Clock clock;
-
-    public DecryptedFileCleaner(RunStore store, Clock clock) {
-        this.store = store;
-        this.clock = clock;
-    }
 
     /**
      * Returns the directory for the decrypted files that a run uploads. The directory is created on the first write.

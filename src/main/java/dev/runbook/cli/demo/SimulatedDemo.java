@@ -26,17 +26,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** Runs the demo on simulated hosts, with the real runbook engine and a real snapshot file. */
-final class SimulatedDemo {
+record SimulatedDemo(Terminal terminal, Path home) {
     private static final EtcdConnectionConfig LOCAL_MEMBER =
             new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty());
-
-    private final Terminal terminal;
-    private final Path home;
-
-    SimulatedDemo(Terminal terminal, Path home) {
-        this.terminal = terminal;
-        this.home = home;
-    }
 
     ExitCode run() throws UsageException, IOException {
         try (var directory = TemporaryDirectory.create()) {

@@ -15,12 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Renders a failure as text that states what failed, where and why. */
-public final class FailureFormatter {
-    private final OutputStyle style;
-
-    public FailureFormatter(OutputStyle style) {
-        this.style = style;
-    }
+public record FailureFormatter(OutputStyle style) {
 
     public List<String> renderStopCause(StopCause cause) {
         return switch (cause) {

@@ -14,12 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Renders a past run as text from its journal. */
-public final class RunHistoryFormatter {
-    private final OutputStyle style;
-
-    public RunHistoryFormatter(OutputStyle style) {
-        this.style = style;
-    }
+public record RunHistoryFormatter(OutputStyle style) {
 
     /** Formats a run as one line in the list of past runs. */
     public static String renderSummary(String run, List<RunEvent> events) {

@@ -10,12 +10,7 @@ import java.util.List;
  * Formats the results of the failure simulation in {@code runbook prove}. Shows the number of scenarios and one trace
  * for each cause of an invariant violation.
  */
-public final class SimulationResultFormatter {
-    private final OutputStyle style;
-
-    public SimulationResultFormatter(OutputStyle style) {
-        this.style = style;
-    }
+public record SimulationResultFormatter(OutputStyle style) {
 
     public List<String> render(SimulationResults results) {
         var lines = new ArrayList<String>();

@@ -25,18 +25,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The directory on the controller that holds the journal and the retained artifacts of every run. */
-public final class RunStore {
+public record RunStore(Path directory) {
     private static final String SUPERSEDED = "superseded";
     private static final String ABANDONED = "abandoned";
     private static final String UNTRUSTED_PLAN = "untrusted-plan";
     private static final Set<String> MARKER_FILES =
             Set.of("cleaned", "lock", "controller", "stop", ABANDONED, UNTRUSTED_PLAN);
-
-    private final Path directory;
-
-    private RunStore(Path directory) {
-        this.directory = directory;
-    }
 
     public static RunStore forDirectory(Path directory) {
         return new RunStore(directory.toAbsolutePath());

@@ -18,16 +18,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Lists and describes the files that a run left on its hosts and on the machine that runs runbook. */
-final class RetainedArtifacts {
+record RetainedArtifacts(RunReportData data) {
     private static final String CONTROLLER = "controller";
     private static final Set<ActionState> IN_EFFECT =
             Set.of(ActionState.DONE, ActionState.ALREADY_DONE, ActionState.UNDO_FAILED);
-
-    private final RunReportData data;
-
-    private RetainedArtifacts(RunReportData data) {
-        this.data = data;
-    }
 
     record Artifact(String path, String description) {}
 

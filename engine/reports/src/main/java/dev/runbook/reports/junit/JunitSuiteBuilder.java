@@ -22,14 +22,8 @@ import java.util.List;
  * Converts the results of a CLI command to JUnit test suites. The errors, the rollback and the outcome each have one
  * suite. Each step has a suite with one test case per host.
  */
-public final class JunitSuiteBuilder {
+public record JunitSuiteBuilder(CliCommandResults findings) {
     private static final String VIOLATION = "invariant-violation";
-
-    private final CliCommandResults findings;
-
-    private JunitSuiteBuilder(CliCommandResults findings) {
-        this.findings = findings;
-    }
 
     public static List<JunitSuite> build(CliCommandResults findings) {
         return new JunitSuiteBuilder(findings).buildSuites();

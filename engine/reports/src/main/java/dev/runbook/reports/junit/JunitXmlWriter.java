@@ -15,15 +15,9 @@ import javax.xml.stream.XMLStreamWriter;
  * Writes test suites in the XML format of Ant's JUnit task, following windyroad's JUnit.xsd, which is the strictest
  * schema for that format. Jenkins, GitLab and GitHub's viewers accept any document that is valid against this schema.
  */
-public final class JunitXmlWriter {
+public record JunitXmlWriter(XMLStreamWriter xml) {
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss").withZone(ZoneOffset.UTC);
-
-    private final XMLStreamWriter xml;
-
-    private JunitXmlWriter(XMLStreamWriter xml) {
-        this.xml = xml;
-    }
 
     /** Returns a JUnit XML document that declares UTF-8. {@code hostname} is the machine that ran the command. */
     public static String write(List<JunitSuite> suites, String hostname) {

@@ -14,19 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** An etcd client for the member on a simulated host. Each call sees the member's current state. */
-final class SimulatedMemberClient implements EtcdMemberClient {
-    private final SimulatedCluster cluster;
-    private final String host;
-    private final EtcdConnectionConfig access;
-    private final String viaNode;
-
-    /** Creates a client for the etcd member on {@code host}, which is reached through the host {@code viaNode}. */
-    SimulatedMemberClient(SimulatedCluster cluster, String host, EtcdConnectionConfig access, String viaNode) {
-        this.cluster = cluster;
-        this.host = host;
-        this.access = access;
-        this.viaNode = viaNode;
-    }
+record SimulatedMemberClient(SimulatedCluster cluster, String host, EtcdConnectionConfig access, String viaNode)
+        implements EtcdMemberClient {
 
     private SimulatedEtcdMember requireRunningMember() throws MemberUnreachableException {
         var forwardingFailure = cluster.unreachableReason(viaNode)

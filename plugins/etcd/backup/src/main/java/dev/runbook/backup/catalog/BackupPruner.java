@@ -22,13 +22,7 @@ import java.util.stream.Stream;
  * Deletes the backups that a retention policy does not keep. The snapshot's manifest is deleted first, so a partially
  * deleted backup is recognized as incomplete, and the next pruning deletes its remaining objects.
  */
-public final class BackupPruner {
-    private final ClusterBackupCatalog cluster;
-
-    /** Creates a backup pruner. The backup catalog must be up to date, so read it immediately beforehand. */
-    public BackupPruner(ClusterBackupCatalog cluster) {
-        this.cluster = cluster;
-    }
+public record BackupPruner(ClusterBackupCatalog cluster) {
 
     /** The decision to keep or delete a backup, with a short reason such as {@code last, daily}. */
     public record PruneDecision(Backup backup, boolean kept, String reason) {}

@@ -20,14 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Fetches every part of a backup and runs all checks that are possible without starting etcd. */
-public final class BackupVerifier {
-    private final BackupFetcher fetcher;
-    private final Clock clock;
-
-    public BackupVerifier(BackupFetcher fetcher, Clock clock) {
-        this.fetcher = fetcher;
-        this.clock = clock;
-    }
+public record BackupVerifier(BackupFetcher fetcher, Clock clock) {
 
     /**
      * Verifies a backup. Throws an exception if the backup cannot be checked, for example if the provided age key

@@ -43,21 +43,9 @@ import java.util.Optional;
  * Writes compressed and encrypted backups to stores. Each part's manifest is written last, so a part without a manifest
  * is incomplete.
  */
-public final class DefaultBackupWriter implements BackupWriter {
+public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String controller, String version)
+        implements BackupWriter {
     private static final int BUFFER_SIZE = 1 << 18;
-
-    private final BackupStoreFactory stores;
-    private final Clock clock;
-    private final String controller;
-    private final String version;
-
-    /** Creates a backup writer that records the user, the machine and the runbook version in each manifest. */
-    public DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String controller, String version) {
-        this.stores = stores;
-        this.clock = clock;
-        this.controller = controller;
-        this.version = version;
-    }
 
     /**
      * Checks before a run that a backup can be written. The store must accept a new object, and the encryption and

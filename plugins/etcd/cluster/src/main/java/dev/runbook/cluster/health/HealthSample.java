@@ -24,7 +24,7 @@ import java.util.Optional;
  * The health of all members and their hosts at one point in time. Sampling fetches each member's metrics and reads no
  * keys. The alarm request goes through the Raft log, so disk latency is measured even in an idle cluster.
  */
-public final class HealthSample {
+public record HealthSample(Map<String, MemberSample> members) {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
     private static final double P99 = 0.99;
 
@@ -45,12 +45,6 @@ public final class HealthSample {
             Optional<Long> cpuWaitNanos,
             long freeBytes)
             implements MemberSample {}
-
-    private final Map<String, MemberSample> members;
-
-    private HealthSample(Map<String, MemberSample> members) {
-        this.members = members;
-    }
 
     public static HealthSample collect(NodeSet fleet, ClusterFacts facts, Clock clock) {
         return new HealthSample(NodeSet.runInParallel(

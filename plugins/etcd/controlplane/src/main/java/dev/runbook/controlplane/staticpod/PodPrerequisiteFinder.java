@@ -10,14 +10,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
 /** Finds the prerequisites of a static pod: its hostPath volumes, the files that its flags refer to, and its images. */
-public final class PodPrerequisiteFinder {
-    private final String component;
-    private final JsonNode spec;
-
-    private PodPrerequisiteFinder(String component, JsonNode spec) {
-        this.component = component;
-        this.spec = spec;
-    }
+public record PodPrerequisiteFinder(String component, JsonNode spec) {
 
     /**
      * Collects the prerequisites of a static pod. An invalid manifest is skipped, because other checks report that

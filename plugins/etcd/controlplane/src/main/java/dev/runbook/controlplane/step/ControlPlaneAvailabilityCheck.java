@@ -21,24 +21,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** Checks that a step of any type preserves etcd's quorum and at least one API server. */
-public final class ControlPlaneAvailabilityCheck {
+public record ControlPlaneAvailabilityCheck(
+        ControlPlaneAvailability before, Map<String, PredictedHostState> nodes, Map<String, List<Action>> actions) {
     /** The warning code for an etcd cluster of one or two members, which loses quorum while a member restarts. */
     public static final String ETCD_DOWNTIME = "etcd-downtime";
 
     /** The warning code for the downtime that occurs when a cluster's only API server restarts. */
     public static final String API_DOWNTIME = "api-downtime";
-
-    private final ControlPlaneAvailability before;
-    private final Map<String, PredictedHostState> nodes;
-    private final Map<String, List<Action>> actions;
-
-    /** Creates an availability check for one step from the host states before the step and each host's actions. */
-    public ControlPlaneAvailabilityCheck(
-            ControlPlaneAvailability before, Map<String, PredictedHostState> nodes, Map<String, List<Action>> actions) {
-        this.before = before;
-        this.nodes = nodes;
-        this.actions = actions;
-    }
 
     /** Returns whether the step restarts a healthy member or API server and so must run on one host at a time. */
     public boolean needsRollingRestart() {

@@ -11,28 +11,14 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Extracts the settings that a restore needs from a member's flags, applying etcd's defaults. */
-final class MemberConfigReader {
+record MemberConfigReader(
+        Map<String, String> flags, Map<String, String> unresolved, Function<String, Optional<String>> hostPathOf) {
     private static final String DEFAULT_PEER_URL = "http://localhost:2380";
     private static final Pattern NAME = Pattern.compile("[^\\s,=\\p{Cntrl}]+");
     private static final String UNRESOLVED_HINT =
             "the variable's value cannot be determined from the files on this host, so set a literal value in the"
                     + " static pod manifest";
     private static final String DEFAULT_CLIENT_URL = "http://localhost:2379";
-
-    private final Map<String, String> flags;
-    private final Map<String, String> unresolved;
-    private final Function<String, Optional<String>> hostPathOf;
-
-    /**
-     * Creates a reader for a member's flags. {@code unresolved} holds the source of each environment variable whose
-     * value cannot be resolved.
-     */
-    MemberConfigReader(
-            Map<String, String> flags, Map<String, String> unresolved, Function<String, Optional<String>> hostPathOf) {
-        this.flags = flags;
-        this.unresolved = unresolved;
-        this.hostPathOf = hostPathOf;
-    }
 
     MemberConfig read(boolean isStaticPod, Optional<String> image) throws MemberConfigException {
         String name = readName();

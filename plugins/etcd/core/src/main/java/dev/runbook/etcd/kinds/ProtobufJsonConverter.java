@@ -19,15 +19,8 @@ import tools.jackson.databind.node.ObjectNode;
  * Converts a protobuf message to the JSON tree that Go's encoder produces for the same object. All stored fields are
  * kept, except the zero values that the API server also omits.
  */
-final class ProtobufJsonConverter {
+record ProtobufJsonConverter(List<String> undecoded) {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-
-    private final List<String> undecoded;
-
-    /** Creates a protobuf-to-JSON converter that adds the paths of undecodable fields to the given list. */
-    ProtobufJsonConverter(List<String> undecoded) {
-        this.undecoded = undecoded;
-    }
 
     void writeFields(Message message, String path, ObjectNode target) {
         message.getUnknownFields()

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 
 /** A parsed metrics response in the Prometheus text format, version 0.0.4. Comments and malformed lines are skipped. */
-public final class PrometheusMetrics {
+public record PrometheusMetrics(Map<String, List<MetricSample>> samples) {
     private static final Pattern LINE = Pattern.compile(
             "(?<name>[A-Za-z_:][\\w:]*)\\s*(?:\\{(?<labels>.*)})?\\s*(?<value>[^\\s{}]+)(?:\\s+-?\\d+)?");
     private static final Pattern UPPER_BOUND = Pattern.compile("(?:^|,)\\s*le=\"([^\"]*)\"");
@@ -20,12 +20,6 @@ public final class PrometheusMetrics {
 
     /** A histogram bucket with the cumulative number of observations up to its upper bound. */
     private record HistogramBucket(double upperBound, double count) {}
-
-    private final Map<String, List<MetricSample>> samples;
-
-    private PrometheusMetrics(Map<String, List<MetricSample>> samples) {
-        this.samples = samples;
-    }
 
     public static PrometheusMetrics parse(String text) {
         var samples = new HashMap<String, List<MetricSample>>();

@@ -12,12 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Opens the type of store that matches the scheme of a URL. */
-public final class DefaultBackupStoreFactory implements BackupStoreFactory {
-    private final SftpDialer dialer;
-
-    public DefaultBackupStoreFactory(SftpDialer dialer) {
-        this.dialer = dialer;
-    }
+public record DefaultBackupStoreFactory(SftpDialer dialer) implements BackupStoreFactory {
 
     @Override
     public BackupStore open(String url) throws BackupStoreException {
