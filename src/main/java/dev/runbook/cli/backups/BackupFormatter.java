@@ -5,8 +5,6 @@ import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.catalog.Backup;
 import dev.runbook.backup.catalog.BackupPart;
 import dev.runbook.reporting.json.BackupJsonOutput;
-import dev.runbook.reporting.json.BackupJsonOutput.BackupState;
-import dev.runbook.reporting.json.BackupJsonOutput.CheckKind;
 import java.util.List;
 import java.util.Locale;
 
@@ -21,12 +19,7 @@ final class BackupFormatter {
                 backup.name().taken(),
                 backup.name().revision(),
                 backup.size(),
-                switch (backup.determineIntegrityStatus()) {
-                    case INCOMPLETE -> BackupState.INCOMPLETE;
-                    case CHECK_FAILED -> BackupState.CHECK_FAILED;
-                    case COMPLETE -> BackupState.COMPLETE;
-                    case VERIFIED -> BackupState.VERIFIED;
-                },
+                backup.determineIntegrityStatus(),
                 backup.findProblem(),
                 backup.parts().stream().map(BackupPart::name).toList(),
                 backup.futureDated());
@@ -35,10 +28,7 @@ final class BackupFormatter {
     static BackupJsonOutput toJsonLine(BackupCheckResult check) {
         return new BackupJsonOutput.BackupCheck(
                 check.backup(),
-                switch (check.kind()) {
-                    case VERIFIED -> CheckKind.VERIFIED;
-                    case DRILLED -> CheckKind.DRILLED;
-                },
+                check.kind(),
                 check.at(),
                 check.passed(),
                 check.result(),

@@ -8,7 +8,6 @@ import dev.runbook.backup.catalog.BackupFetcher;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.controlplane.model.HostInstallationType;
 import dev.runbook.reporting.json.BackupJsonOutput;
-import dev.runbook.reporting.json.BackupJsonOutput.HostReadiness;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.time.Instant;
@@ -28,15 +27,8 @@ record HostFileCheck(BackupAccessOptions access) {
             findings = BackupCompletenessCheck.checkHostBackups(fetchHostFileBackups(opened, fetcher), Instant.now());
         }
         for (var finding : findings) {
-            terminal.emitJson(new BackupJsonOutput.BackupFinding(
-                    stem,
-                    finding.host(),
-                    switch (finding.state()) {
-                        case OK -> HostReadiness.OK;
-                        case WARNING -> HostReadiness.WARNING;
-                        case MISSING -> HostReadiness.MISSING;
-                    },
-                    finding.message()));
+            terminal.emitJson(
+                    new BackupJsonOutput.BackupFinding(stem, finding.host(), finding.state(), finding.message()));
             if (!terminal.isJsonEnabled()) {
                 terminal.println(finding.formatLine());
             }

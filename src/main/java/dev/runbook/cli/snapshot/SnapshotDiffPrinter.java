@@ -93,7 +93,7 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
         }
         if (terminal.isJsonEnabled() && !summary) {
             terminal.emitJson(new SnapshotDiffJsonOutput.DiffObject(
-                    toJsonRestoreEffect(change.effect()),
+                    change.effect(),
                     object.resource(),
                     object.namespace(),
                     object.name(),
@@ -206,14 +206,6 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
                 .toList();
         return String.join(", ", all.subList(0, Math.min(MAX_KINDS_PER_LINE, all.size())))
                 + (all.size() > MAX_KINDS_PER_LINE ? ", and other kinds" : "");
-    }
-
-    private static SnapshotDiffJsonOutput.RestoreEffect toJsonRestoreEffect(ChangeType effect) {
-        return switch (effect) {
-            case DELETED -> SnapshotDiffJsonOutput.RestoreEffect.DELETED;
-            case RESTORED -> SnapshotDiffJsonOutput.RestoreEffect.RESTORED;
-            case REVERTED -> SnapshotDiffJsonOutput.RestoreEffect.REVERTED;
-        };
     }
 
     private static String toDiffSymbol(ChangeType effect) {

@@ -1,6 +1,9 @@
 package dev.runbook.reporting.json;
 
 import dev.runbook.api.step.Doc;
+import dev.runbook.backup.BackupCheckResult;
+import dev.runbook.backup.bundle.BackupCompletenessFinding;
+import dev.runbook.backup.retention.StoredBackup.IntegrityStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +20,7 @@ public sealed interface BackupJsonOutput extends EtcdJsonOutput {
             @Doc("The total size of all objects in the backup, in bytes.")
             long bytes,
 
-            BackupState state,
+            IntegrityStatus state,
             @Doc("The reason why the backup is incomplete.") Optional<String> problem,
 
             @Doc("The parts of the backup. The part `db` is the snapshot, and each other part contains the files of"
@@ -60,7 +63,7 @@ public sealed interface BackupJsonOutput extends EtcdJsonOutput {
     @Doc("The result of checking an entire backup.")
     record BackupCheck(
             String backup,
-            CheckKind kind,
+            BackupCheckResult.CheckLevel kind,
             Instant at,
             boolean passed,
 
@@ -75,7 +78,7 @@ public sealed interface BackupJsonOutput extends EtcdJsonOutput {
     record BackupFinding(
             String backup,
             String host,
-            HostReadiness state,
+            BackupCompletenessFinding.FindingSeverity state,
 
             @Doc("The result of checking the host's backed-up files, in one sentence.")
             String message)
@@ -159,33 +162,4 @@ public sealed interface BackupJsonOutput extends EtcdJsonOutput {
 
             @Doc("The reason for the outcome, followed by any notes.")
             String reason) {}
-
-    enum BackupState {
-        /** The backup upload is in progress or was interrupted, or the backup's manifest is corrupt. */
-        INCOMPLETE,
-        CHECK_FAILED,
-        /** The backup is complete but has never been checked. */
-        COMPLETE,
-        VERIFIED
-    }
-
-    /** The thoroughness of a backup check. */
-    enum CheckKind {
-        /** Every byte of the backup was read and its checksum was verified. */
-        VERIFIED,
-        /** The backup was restored and etcd was started on the restored data. */
-        DRILLED
-    }
-
-    /** Whether a new host could start from the files in a backup. */
-    enum HostReadiness {
-        OK,
-        /**
-         * A control plane rebuilt from the backup would start, but a file that it depends on is not in the backup or
-         * expires soon.
-         */
-        WARNING,
-        /** A host built from the backup would not start. */
-        MISSING
-    }
 }

@@ -1,6 +1,7 @@
 package dev.runbook.reporting.json;
 
 import dev.runbook.api.step.Doc;
+import dev.runbook.etcd.objects.KeyChange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ public sealed interface SnapshotDiffJsonOutput extends EtcdJsonOutput {
 
     @Doc("The effect of a restore on one object.")
     record DiffObject(
-            RestoreEffect effect,
+            KeyChange.ChangeType effect,
             String resource,
             String namespace,
             String name,
@@ -53,12 +54,5 @@ public sealed interface SnapshotDiffJsonOutput extends EtcdJsonOutput {
         public DiffConsequence {
             objects = List.copyOf(objects);
         }
-    }
-
-    /** The effect of a restore on a Kubernetes object. */
-    enum RestoreEffect {
-        DELETED,
-        RESTORED,
-        REVERTED
     }
 }
