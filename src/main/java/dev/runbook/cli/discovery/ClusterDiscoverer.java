@@ -10,7 +10,6 @@ import dev.runbook.cluster.discovery.MemberHostMatcher;
 import dev.runbook.cluster.discovery.MembershipReader;
 import dev.runbook.cluster.discovery.MembershipReader.MembershipResult.MembershipReadFailure;
 import dev.runbook.cluster.facts.ClusterFactCollector;
-import dev.runbook.cluster.facts.ClusterFactCollector.CollectionResult.PartialFactsResult;
 import dev.runbook.runner.UsageException;
 import dev.runbook.transport.NodeSet;
 import java.time.Clock;
@@ -35,23 +34,22 @@ record ClusterDiscoverer(Terminal terminal, SshLoginSettings login, Optional<Sen
             if (fleet.nodes().isEmpty()) {
                 return new DiscoveryResult.DiscoveryFailure(ExitCode.BAD_INPUT);
             }
-            return switch (gatherFacts(fleet)) {
-                case PartialFactsResult(var unreachable, var _) -> reportFailure(unreachable);
-                case ClusterFactCollector.CollectionResult.CompleteFactsResult(var facts) -> {
-                    var first = facts.of(address);
-                    terminal.printProblems(first.problems());
-                    yield switch (new MembershipReader(fleet.node(address), first).readMembership()) {
-                        case MembershipReadFailure(var reasons) -> reportFailure(reasons);
-                        case MembershipReader.MembershipResult.MembershipReadSuccess(var roster) -> {
-                            var hosts = new MemberHostMatcher(roster, login.createSshConfigHostMatcher());
-                            hosts.addSeedHost(address, first);
-                            var found = roster.clusterId().isPresent()
-                                    ? discover(hosts)
-                                    : refreshMemberListFromRunningMember(discover(hosts));
-                            suggestJumpHost(address, found);
-                            yield found;
-                        }
-                    };
+            var gathered = gatherFacts(fleet);
+            if (!gathered.unreachable().isEmpty()) {
+                return reportFailure(gathered.unreachable());
+            }
+            var first = gathered.facts().of(address);
+            terminal.printProblems(first.problems());
+            return switch (new MembershipReader(fleet.node(address), first).readMembership()) {
+                case MembershipReadFailure(var reasons) -> reportFailure(reasons);
+                case MembershipReader.MembershipResult.MembershipReadSuccess(var roster) -> {
+                    var hosts = new MemberHostMatcher(roster, login.createSshConfigHostMatcher());
+                    hosts.addSeedHost(address, first);
+                    var found = roster.clusterId().isPresent()
+                            ? discover(hosts)
+                            : refreshMemberListFromRunningMember(discover(hosts));
+                    suggestJumpHost(address, found);
+                    yield found;
                 }
             };
         }
@@ -102,16 +100,11 @@ record ClusterDiscoverer(Terminal terminal, SshLoginSettings login, Optional<Sen
                     terminal.printProblems(problems);
                     return new DiscoveryResult.DiscoveryFailure(ExitCode.BAD_INPUT);
                 }
-                var facts = switch (gatherFacts(fleet)) {
-                    case ClusterFactCollector.CollectionResult.CompleteFactsResult(var found) -> found;
-                    case PartialFactsResult(var unreachable, var others) -> {
-                        terminal.printProblems(
-                                unreachable.stream().map(Problem::asWarning).toList());
-                        unreachable.forEach(hosts::recordQueryResult);
-                        yield others;
-                    }
-                };
-                facts.hosts().forEach(hosts::recordQueryResult);
+                var gathered = gatherFacts(fleet);
+                terminal.printProblems(
+                        gathered.unreachable().stream().map(Problem::asWarning).toList());
+                gathered.unreachable().forEach(hosts::recordQueryResult);
+                gathered.facts().hosts().forEach(hosts::recordQueryResult);
             }
         }
         return new DiscoveryResult.DiscoverySuccess(hosts);

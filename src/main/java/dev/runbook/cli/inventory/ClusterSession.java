@@ -93,12 +93,8 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
         var facts = new LinkedHashMap<String, HostFacts>();
         NodeSet.runInParallel(fleet.nodes().keySet(), host -> gatherFacts(fleet, host))
                 .forEach((host, result) -> {
-                    switch (result) {
-                        case ClusterFactCollector.CollectionResult.CompleteFactsResult(var found) ->
-                            facts.putAll(found.hosts());
-                        case ClusterFactCollector.CollectionResult.PartialFactsResult(var unreachable, var _) ->
-                            terminal.printProblems(unreachable);
-                    }
+                    facts.putAll(result.facts().hosts());
+                    terminal.printProblems(result.unreachable());
                 });
         return new ClusterSession(fleet, new ClusterFacts(facts, Map.of()));
     }

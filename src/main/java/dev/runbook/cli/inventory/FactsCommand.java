@@ -8,7 +8,6 @@ import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cluster.facts.ClusterFactCollector;
 import dev.runbook.cluster.factsfile.FactsFile;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.language.RunbookLoader;
@@ -80,18 +79,15 @@ public final class FactsCommand implements Callable<Integer> {
 
         try (var fleet = new CliHostConnector(connections).open(selected.hosts())) {
             SimulatedNodeFactory.notifyIfHostsAreSimulated(fleet, terminal::printNote);
-            return switch (FactGatheringProgress.gatherFacts(
-                    terminal, fleet, selected.inventory().listHostsByGroup(), clock)) {
-                case ClusterFactCollector.CollectionResult.PartialFactsResult(var problems, var _) -> {
-                    terminal.printProblems(problems);
-                    yield ExitCode.PREFLIGHT;
-                }
-                case ClusterFactCollector.CollectionResult.CompleteFactsResult(var facts) -> {
-                    facts.hosts().values().forEach(host -> terminal.printProblems(host.problems()));
-                    writeFacts(terminal, facts, clock.instant());
-                    yield ExitCode.DONE;
-                }
-            };
+            var gathered = FactGatheringProgress.gatherFacts(
+                    terminal, fleet, selected.inventory().listHostsByGroup(), clock);
+            if (!gathered.unreachable().isEmpty()) {
+                terminal.printProblems(gathered.unreachable());
+                return ExitCode.PREFLIGHT;
+            }
+            gathered.facts().hosts().values().forEach(host -> terminal.printProblems(host.problems()));
+            writeFacts(terminal, gathered.facts(), clock.instant());
+            return ExitCode.DONE;
         }
     }
 

@@ -85,8 +85,8 @@ class ProveByNameTest {
                     loaded.inventory().hosts());
             var time = cluster.simulation().virtualClock();
             var groups = loaded.inventory().listHostsByGroup();
-            var facts = (ClusterFactCollector.CollectionResult.CompleteFactsResult)
-                    ClusterFactCollector.collectFacts(new NodeSet(cluster.asNodes()), groups, time);
+            var facts = ClusterFactCollector.collectFacts(new NodeSet(cluster.asNodes()), groups, time);
+            assertThat(facts.unreachable()).isEmpty();
             var run = new RunIdentity("r1", "runbook-r1", time.instant(), directory);
             return Planner.plan(
                     Catalog.installed(), loaded, facts.facts().toFacts(), run, new LocalFileReader(), List.of());

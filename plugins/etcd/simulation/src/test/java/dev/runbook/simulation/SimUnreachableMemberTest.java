@@ -20,12 +20,10 @@ import org.junit.jupiter.api.Test;
 class SimUnreachableMemberTest {
     private static ClusterFacts gatherSimulatedFacts(ClusterFacts facts) {
         var fleet = SimulatedNodeSet.of(facts.toFacts());
-        return switch (ClusterFactCollector.collectFacts(
-                new NodeSet(fleet.asNodes()), facts.groups(), fleet.simulation().virtualClock())) {
-            case ClusterFactCollector.CollectionResult.CompleteFactsResult(var found) -> found;
-            case ClusterFactCollector.CollectionResult.PartialFactsResult(var problems, var _) ->
-                throw new AssertionError(problems.toString());
-        };
+        var result = ClusterFactCollector.collectFacts(
+                new NodeSet(fleet.asNodes()), facts.groups(), fleet.simulation().virtualClock());
+        assertThat(result.unreachable()).isEmpty();
+        return result.facts();
     }
 
     @Test

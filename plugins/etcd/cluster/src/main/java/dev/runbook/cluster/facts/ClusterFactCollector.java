@@ -45,12 +45,13 @@ public final class ClusterFactCollector implements FactGatherer {
         this.groups = groups;
     }
 
-    public sealed interface CollectionResult {
-        record CompleteFactsResult(ClusterFacts facts) implements CollectionResult {}
-
-        /** The result of gathering facts when some hosts are unreachable, with an error for each of those hosts. */
-        record PartialFactsResult(List<Problem> problems, ClusterFacts others) implements CollectionResult {}
-    }
+    /**
+     * The result of gathering facts.
+     *
+     * @param facts the facts of the hosts that responded
+     * @param unreachable one problem for each host that did not respond
+     */
+    public record CollectionResult(ClusterFacts facts, List<Problem> unreachable) {}
 
     public static CollectionResult collectFacts(NodeSet fleet, Map<String, List<String>> groups, Clock clock) {
         return collectFacts(fleet, groups, clock, _ -> {});
@@ -61,10 +62,7 @@ public final class ClusterFactCollector implements FactGatherer {
             NodeSet fleet, Map<String, List<String>> groups, Clock clock, Consumer<String> onHostFinished) {
         var result = FactCollector.collectFacts(
                 fleet, groups, clock, List.of(new ClusterFactCollector(fleet, groups)), onHostFinished);
-        var facts = ClusterFacts.from(result.facts());
-        return result.unreachable().isEmpty()
-                ? new CollectionResult.CompleteFactsResult(facts)
-                : new CollectionResult.PartialFactsResult(result.unreachable(), facts);
+        return new CollectionResult(ClusterFacts.from(result.facts()), result.unreachable());
     }
 
     @Override

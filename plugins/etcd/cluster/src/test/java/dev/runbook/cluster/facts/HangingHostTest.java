@@ -58,10 +58,8 @@ class HangingHostTest {
 
     private static List<String> collectProblemCodes(Node host) {
         var hosts = new LinkedHashMap<String, Node>(Map.of("cp1", host));
-        return switch (ClusterFactCollector.collectFacts(new NodeSet(hosts), Map.of(), Clock.systemUTC())) {
-            case ClusterFactCollector.CollectionResult.CompleteFactsResult _ -> List.of();
-            case ClusterFactCollector.CollectionResult.PartialFactsResult(var problems, var _) ->
-                problems.stream().map(Problem::code).toList();
-        };
+        return ClusterFactCollector.collectFacts(new NodeSet(hosts), Map.of(), Clock.systemUTC()).unreachable().stream()
+                .map(Problem::code)
+                .toList();
     }
 }

@@ -171,13 +171,9 @@ public record EvidenceCollector(
     private ClusterFacts collectFacts(Map<String, Problem> failures, Consumer<String> onHostFinished) {
         var remaining = new LinkedHashMap<>(nodes.nodes());
         remaining.keySet().removeAll(failures.keySet());
-        return switch (ClusterFactCollector.collectFacts(new NodeSet(remaining), groups, clock, onHostFinished)) {
-            case ClusterFactCollector.CollectionResult.CompleteFactsResult(var facts) -> facts;
-            case ClusterFactCollector.CollectionResult.PartialFactsResult(var problems, var facts) -> {
-                failures.putAll(findConnectionFailures(problems));
-                yield facts;
-            }
-        };
+        var result = ClusterFactCollector.collectFacts(new NodeSet(remaining), groups, clock, onHostFinished);
+        failures.putAll(findConnectionFailures(result.unreachable()));
+        return result.facts();
     }
 
     private Map<String, Problem> findConnectionFailures(List<Problem> problems) {

@@ -63,12 +63,10 @@ class DiscoveredPlanTest {
 
     private static ClusterFacts gatherFacts(SimulatedNodeSet sim, Map<String, List<String>> groups) {
         var fleet = new NodeSet(new LinkedHashMap<String, Node>(sim.nodes()));
-        return switch (ClusterFactCollector.collectFacts(
-                fleet, groups, sim.simulation().virtualClock())) {
-            case ClusterFactCollector.CollectionResult.CompleteFactsResult(var facts) -> facts;
-            case ClusterFactCollector.CollectionResult.PartialFactsResult(var problems, var _) ->
-                throw new AssertionError(problems.toString());
-        };
+        var result = ClusterFactCollector.collectFacts(
+                fleet, groups, sim.simulation().virtualClock());
+        assertThat(result.unreachable()).isEmpty();
+        return result.facts();
     }
 
     @Test

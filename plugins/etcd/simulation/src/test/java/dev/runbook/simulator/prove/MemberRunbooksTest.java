@@ -156,10 +156,8 @@ class MemberRunbooksTest {
             List<SimulatedHostSpec> hosts, Map<String, List<String>> groups, String version) {
         var nodes = new SimulatedClusterSpec(hosts, version).build(SampleFacts.NOW);
         var time = nodes.simulation().virtualClock();
-        return switch (ClusterFactCollector.collectFacts(new NodeSet(nodes.asNodes()), groups, time)) {
-            case ClusterFactCollector.CollectionResult.CompleteFactsResult(var facts) -> facts;
-            case ClusterFactCollector.CollectionResult.PartialFactsResult(var problems, var _) ->
-                throw new AssertionError(problems.toString());
-        };
+        var result = ClusterFactCollector.collectFacts(new NodeSet(nodes.asNodes()), groups, time);
+        assertThat(result.unreachable()).isEmpty();
+        return result.facts();
     }
 }
