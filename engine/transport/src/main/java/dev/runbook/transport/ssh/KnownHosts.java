@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -81,8 +80,7 @@ final class KnownHosts {
         try {
             var directory = file.toAbsolutePath().getParent();
             if (directory != null && !Files.exists(directory)) {
-                var OwnerOnly.FILE = PosixFilePermissions.fromString("rwx------");
-                Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(OwnerOnly.FILE));
+                Files.createDirectories(directory, OwnerOnly.DIRECTORY);
             }
             var options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             try (var channel = FileChannel.open(file, options, OwnerOnly.FILE);
