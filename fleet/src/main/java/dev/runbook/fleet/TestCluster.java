@@ -67,11 +67,6 @@ public final class TestCluster implements AutoCloseable {
         return startWithStackedEtcd(KubernetesVersion.DEFAULT, DebianSuite.TRIXIE, members, progress);
     }
 
-    /** Starts a kubeadm cluster that uses etcd from the given Debian release. */
-    public static TestCluster startWithStackedEtcd(DebianSuite etcd, int members) {
-        return startWithStackedEtcd(KubernetesVersion.DEFAULT, etcd, members, line -> {});
-    }
-
     /** Starts a kubeadm cluster. Kubernetes 1.31 and later need etcd 3.5. */
     public static TestCluster startWithStackedEtcd(
             KubernetesVersion kubernetes, DebianSuite etcd, int members, Consumer<String> progress) {

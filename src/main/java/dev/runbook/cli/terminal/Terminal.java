@@ -48,17 +48,8 @@ public final class Terminal {
     private volatile List<String> inventories = List.of();
     private volatile List<String> connectionArguments = List.of();
 
-    public Terminal(
-            PrintStream out,
-            PrintStream err,
-            OutputStyle style,
-            boolean json,
-            Optional<GithubAnnotationFormatter> annotations) {
-        this(out, err, style, json, annotations, Optional.empty());
-    }
-
     /** Creates a terminal. The {@code screen} parameter is empty if the output cannot be redrawn in place. */
-    Terminal(
+    public Terminal(
             PrintStream out,
             PrintStream err,
             OutputStyle style,

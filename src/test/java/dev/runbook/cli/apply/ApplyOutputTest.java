@@ -168,7 +168,9 @@ class ApplyOutputTest {
         var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         var clock = Clock.systemUTC();
         var code = new ApplyWorkflow(
-                        ReportCollector.none(new Terminal(out, out, OutputStyle.PLAIN, false, Optional.empty()), clock),
+                        ReportCollector.none(
+                                new Terminal(out, out, OutputStyle.PLAIN, false, Optional.empty(), Optional.empty()),
+                                clock),
                         clock,
                         RunStore.forDirectory(directory.resolve("state")),
                         _ -> this::openLocalShells)

@@ -37,7 +37,7 @@ class InventoryHintTest {
         new CommandLine(command).parseArgs(arguments);
         var bytes = new ByteArrayOutputStream();
         var stream = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        var terminal = new Terminal(stream, stream, OutputStyle.PLAIN, false, Optional.empty());
+        var terminal = new Terminal(stream, stream, OutputStyle.PLAIN, false, Optional.empty(), Optional.empty());
         terminal.setDefaultInventories(command.output.inventoryArguments());
         terminal.println("runbook unlock -i INVENTORY");
         terminal.printProblems(List.of(Problem.onCommandLine("a", "failed", "runbook check -i INVENTORY")));

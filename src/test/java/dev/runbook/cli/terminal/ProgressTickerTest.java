@@ -21,6 +21,7 @@ class ProgressTickerTest {
             new PrintStream(err, true, UTF_8),
             OutputStyle.PLAIN,
             true,
+            Optional.empty(),
             Optional.empty());
 
     @Test

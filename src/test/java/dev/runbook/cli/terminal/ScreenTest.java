@@ -176,7 +176,7 @@ class ScreenTest {
         var clock = new ManualClock();
         var log = new ArrayList<String>();
         var wait = new PendingHostsProgress(clock, List.of("cp1", "cp2"));
-        var terminal = new Terminal(out, err, OutputStyle.PLAIN, false, Optional.empty());
+        var terminal = new Terminal(out, err, OutputStyle.PLAIN, false, Optional.empty(), Optional.empty());
         for (int quarter = 0; quarter <= 100; quarter++) {
             clock.now = Instant.EPOCH.plus(Duration.ofMillis(250L * quarter));
             if (quarter == 60) {
@@ -194,7 +194,7 @@ class ScreenTest {
     void emitsProgressAsJsonInJsonMode() {
         var clock = new ManualClock();
         var wait = new PendingHostsProgress(clock, List.of("cp1"));
-        var terminal = new Terminal(out, err, OutputStyle.PLAIN, true, Optional.empty());
+        var terminal = new Terminal(out, err, OutputStyle.PLAIN, true, Optional.empty(), Optional.empty());
         clock.now = Instant.EPOCH.plusSeconds(10);
         LiveProgressDisplay.refresh(terminal, wait, _ -> {
             throw new AssertionError("text for a program");

@@ -24,7 +24,7 @@ class TerminalEscapingTest {
 
     private Terminal terminal(OutputStyle style, boolean json) {
         var stream = new PrintStream(output, true, StandardCharsets.UTF_8);
-        return new Terminal(stream, stream, style, json, Optional.empty());
+        return new Terminal(stream, stream, style, json, Optional.empty(), Optional.empty());
     }
 
     @Test

@@ -63,10 +63,6 @@ public record SimulatedNodeSet(
         return hosts.boot();
     }
 
-    public static SimulatedNodeSet of(Facts facts) {
-        return of(facts, SimulationContext.createForDryRun());
-    }
-
     /** Creates hosts whose files and running services match the gathered facts. */
     public static SimulatedNodeSet of(Facts facts, SimulationContext context) {
         var begin = facts.hosts().values().stream()

@@ -79,7 +79,8 @@ class EtcdutlFromImageTest {
                     member,
                     PathAttributes.PRIVATE_DIRECTORY,
                     false,
-                    Duration.ofMinutes(1));
+                    Duration.ofMinutes(1),
+                    Optional.empty());
 
             var result = node.execute(new ActionBatch("r1", 1, 1, List.of(restore)), (_, _) -> {});
 

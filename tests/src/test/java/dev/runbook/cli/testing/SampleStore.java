@@ -78,7 +78,8 @@ public record SampleStore(Path directory, Path identity, String recipient) {
                     taken,
                     encodeAndStore(stem + ".db.zst.age", plain),
                     content,
-                    new BackupManifest.CreatorInfo("root@admin", "20261218-030000-0a1b", "0.1.0"));
+                    new BackupManifest.CreatorInfo("root@admin", "20261218-030000-0a1b", "0.1.0"),
+                    Optional.empty());
             Files.write(directory.resolve(stem + ".db.json"), BackupJsonCodec.write(manifest));
             return stem;
         } finally {
@@ -101,7 +102,8 @@ public record SampleStore(Path directory, Path identity, String recipient) {
                 encodeAndStore(stem + "." + host + ".tar.zst.age", plain),
                 new BackupManifest.Files(
                         host, "kubeadm", HostFileTarArchive.read(plain).computeChecksumsByPath()),
-                new BackupManifest.CreatorInfo("root@admin", "", "0.1.0")));
+                new BackupManifest.CreatorInfo("root@admin", "", "0.1.0"),
+                Optional.empty()));
         Files.delete(plain);
         Files.write(directory.resolve(stem + "." + host + ".json"), manifest);
         Files.writeString(

@@ -70,16 +70,6 @@ public final class AnsibleEquivalents {
         return findHint(Section.PARAMETER, stepType + "." + name);
     }
 
-    /** Returns the hint for an unknown name in an expression. */
-    public static Optional<String> findVariableHint(String name) {
-        return findHint(Section.VARIABLE, name);
-    }
-
-    /** Returns the hint for a filter, a function, or a test in the form {@code is NAME}. */
-    public static Optional<String> findFilterHint(String name) {
-        return findHint(Section.FILTER, name);
-    }
-
     private static Optional<String> findHint(Section section, String name) {
         return EquivalentsTableHolder.ROWS.stream()
                 .filter(row -> row.section() == section && row.names().contains(name))

@@ -34,16 +34,6 @@ public record SshSettings(
      */
     public record OpenSshConfigLocation(Path home, Optional<Path> file, boolean knownHosts) {}
 
-    public SshSettings(
-            List<Path> knownHosts,
-            boolean acceptNew,
-            Duration connectTimeout,
-            Duration keepAlive,
-            List<Path> defaultKeys,
-            Optional<Path> agentSocket) {
-        this(knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, agentSocket, Optional.empty());
-    }
-
     public SshSettings {
         knownHosts = List.copyOf(knownHosts);
         defaultKeys = List.copyOf(defaultKeys);
@@ -57,6 +47,7 @@ public record SshSettings(
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(5),
                 List.of(directory.resolve("id_ed25519"), directory.resolve("id_ecdsa"), directory.resolve("id_rsa")),
+                Optional.empty(),
                 Optional.empty());
     }
 

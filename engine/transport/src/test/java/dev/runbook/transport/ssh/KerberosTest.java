@@ -51,6 +51,7 @@ class KerberosTest {
                             Duration.ofSeconds(5),
                             Duration.ofSeconds(1),
                             List.of(),
+                            Optional.empty(),
                             Optional.empty())
                     .withOpenSshConfig(
                             new SshSettings.OpenSshConfigLocation(directory, Optional.of(Path.of("/dev/null")), false));

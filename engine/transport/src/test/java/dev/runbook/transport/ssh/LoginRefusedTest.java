@@ -69,7 +69,13 @@ class LoginRefusedTest {
 
     private static SshSettings settings() {
         return new SshSettings(
-                List.of(), false, Duration.ofSeconds(5), Duration.ofSeconds(1), List.of(), Optional.empty());
+                List.of(),
+                false,
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(1),
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     private HostConnectionConfig.SshConnection connectionTo(int port, List<HostConnectionConfig.SshConnection> jumps) {

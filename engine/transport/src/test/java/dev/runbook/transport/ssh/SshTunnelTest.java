@@ -39,8 +39,8 @@ class SshTunnelTest {
     void start() throws Exception {
         sshd = TestSshd.start(directory.resolve("sshd"));
         // Replies to keep-alive and channel requests queue behind the streamed data, so they need more time than usual.
-        var settings =
-                new SshSettings(List.of(sshd.knownHosts()), false, TIMEOUT, TIMEOUT, List.of(), Optional.empty());
+        var settings = new SshSettings(
+                List.of(sshd.knownHosts()), false, TIMEOUT, TIMEOUT, List.of(), Optional.empty(), Optional.empty());
         transport = new SshConnector(settings).connect("cp1", sshd.connection().withSshClientType(client()));
     }
 

@@ -228,6 +228,7 @@ public final class TestSshd implements AutoCloseable {
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(1),
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 

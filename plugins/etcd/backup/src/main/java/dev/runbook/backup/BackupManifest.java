@@ -34,18 +34,6 @@ public record BackupManifest(
     /** The SSH signature namespace for backup manifests, as passed to {@code ssh-keygen -Y verify -n}. */
     public static final String NAMESPACE = "runbook-backup";
 
-    /** Creates a manifest that does not list the parts of its backup. */
-    public BackupManifest(
-            int format,
-            String backup,
-            String part,
-            Instant taken,
-            StoredObjectInfo stored,
-            BackupContent content,
-            CreatorInfo madeBy) {
-        this(format, backup, part, taken, stored, content, madeBy, Optional.empty());
-    }
-
     /**
      * The stored object that holds the data of a part.
      *

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 class VerificationSummaryTest {
     private static final EtcdConnectionConfig ACCESS = new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty());
     private static final Action LEASES = new WaitForProbeAction(
-            new ControlPlaneProbe.LeaseRenewalProbe(ACCESS, 5), Duration.ofMinutes(1), ActionExecutionPhase.FORWARD);
+            new ControlPlaneProbe.LeaseRenewalProbe(ACCESS, 5, Optional.empty(), Optional.empty()),
+            Duration.ofMinutes(1),
+            ActionExecutionPhase.FORWARD);
 
     private static List<String> verifiedChecksWith(Optional<String> caveat) {
         var text = new VerificationSummary();

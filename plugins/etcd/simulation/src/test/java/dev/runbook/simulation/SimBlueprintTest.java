@@ -16,6 +16,7 @@ import dev.runbook.etcd.snapshot.KeyspaceView;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.runtime.plan.SamplePlans;
 import dev.runbook.simulator.SimulatedNodeSet;
+import dev.runbook.simulator.SimulationContext;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
@@ -108,7 +109,8 @@ class SimBlueprintTest {
     void gathersSameFactsThatWereUsedToBuildSimulatedNodes() {
         var groups = Map.of("etcd", List.of("etcd1", "etcd2", "etcd3"), "kube_control_plane", List.of("cp8"));
         for (var facts : List.of(stackedFacts(), gatherFacts(externalEtcdCluster(), groups))) {
-            var again = gatherFacts(SimulatedNodeSet.of(facts.toFacts()), facts.groups());
+            var again = gatherFacts(
+                    SimulatedNodeSet.of(facts.toFacts(), SimulationContext.createForDryRun()), facts.groups());
             facts.hosts().forEach((name, host) -> {
                 var recorded = HostFactsFingerprint.of(host);
                 var simulated = HostFactsFingerprint.of(again.of(name));
@@ -133,7 +135,8 @@ class SimBlueprintTest {
         var link = new PathFacts(live, "/data/etcd", Optional.empty());
         var linked = FactEdits.editAllHosts(
                 stackedFacts(), host -> FactEdits.copy(host, Map.of("paths", Optional.of(List.of(link)))));
-        var facts = gatherFacts(SimulatedNodeSet.of(linked.toFacts()), linked.groups());
+        var facts = gatherFacts(
+                SimulatedNodeSet.of(linked.toFacts(), SimulationContext.createForDryRun()), linked.groups());
         assertThat(facts.of("cp1").member().orElseThrow().data().path()).isEqualTo("/data/etcd");
 
         var plans = new SamplePlans(directory, facts);

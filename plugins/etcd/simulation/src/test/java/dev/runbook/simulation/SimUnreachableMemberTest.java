@@ -10,6 +10,7 @@ import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.simulator.SimulatedNodeSet;
+import dev.runbook.simulator.SimulationContext;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that a member that is unreachable in the facts is unreachable for the same reason when simulated. */
 class SimUnreachableMemberTest {
     private static ClusterFacts gatherSimulatedFacts(ClusterFacts facts) {
-        var fleet = SimulatedNodeSet.of(facts.toFacts());
+        var fleet = SimulatedNodeSet.of(facts.toFacts(), SimulationContext.createForDryRun());
         var result = ClusterFactCollector.collectFacts(
                 new NodeSet(fleet.asNodes()), facts.groups(), fleet.simulation().virtualClock());
         assertThat(result.unreachable()).isEmpty();

@@ -39,14 +39,6 @@ public final class RetentionEvaluator {
     /** The decision to keep or delete a backup, with a short reason such as {@code last, daily}. */
     public record RetentionDecision(StoredBackup backup, boolean kept, String reason) {}
 
-    /**
-     * Decides whether to keep or delete each backup of one cluster, newest first. The input must have no duplicates.
-     */
-    public static List<RetentionDecision> decideRetention(
-            RetentionPolicy policy, List<StoredBackup> backups, Instant now) {
-        return decideRetention(policy, backups, Set.of(), now);
-    }
-
     /** Decides in the same way, but also keeps the given backups, which no later backup continues. */
     public static List<RetentionDecision> decideRetention(
             RetentionPolicy policy, List<StoredBackup> backups, Set<BackupName> uncontinued, Instant now) {

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.junit.jupiter.api.Test;
@@ -119,7 +120,8 @@ class HostArchiveTest {
                 Instant.EPOCH,
                 new BackupManifest.StoredObjectInfo("cp1.tar.zst.age", 1, "", 1, "", List.of()),
                 new BackupManifest.Files("cp1", "kubeadm", files),
-                new BackupManifest.CreatorInfo("me@here", "run", "1"));
+                new BackupManifest.CreatorInfo("me@here", "run", "1"),
+                Optional.empty());
         JsonRecordMapper.createMapper().writeValue(path.toFile(), manifest);
     }
 }

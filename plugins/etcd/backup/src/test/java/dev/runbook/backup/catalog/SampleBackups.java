@@ -73,7 +73,7 @@ final class SampleBackups {
         var object = name.baseName() + "." + host + ".tar.zst";
         var stored = encrypted ? put(object + ".age", tar) : put(object, tar, List.of());
         var content = new BackupManifest.Files(host, "kubeadm", Map.of(path, Hashes.sha256(caCertificate)));
-        return new BackupManifest(1, name.baseName(), host, name.taken(), stored, content, creator());
+        return new BackupManifest(1, name.baseName(), host, name.taken(), stored, content, creator(), Optional.empty());
     }
 
     BackupManifest.StoredObjectInfo putSnapshot(BackupName name) throws IOException, GeneralSecurityException {
@@ -103,7 +103,7 @@ final class SampleBackups {
 
     static BackupManifest manifest(
             BackupName name, BackupManifest.StoredObjectInfo stored, BackupManifest.Snapshot content) {
-        return new BackupManifest(1, name.baseName(), "db", name.taken(), stored, content, creator());
+        return new BackupManifest(1, name.baseName(), "db", name.taken(), stored, content, creator(), Optional.empty());
     }
 
     void publish(BackupManifest manifest) throws IOException {

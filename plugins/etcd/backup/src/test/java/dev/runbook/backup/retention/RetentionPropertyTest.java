@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -64,13 +65,13 @@ class RetentionPropertyTest {
     @Property(tries = 1000)
     void returnsOneDecisionWithReasonPerBackup(
             @ForAll("histories") List<StoredBackup> backups, @ForAll("policies") RetentionPolicy policy) {
-        var decisions = RetentionEvaluator.decideRetention(policy, backups, NOW);
+        var decisions = RetentionEvaluator.decideRetention(policy, backups, Set.of(), NOW);
         assertThat(decisions).extracting(RetentionDecision::backup).containsExactlyInAnyOrderElementsOf(backups);
         assertThat(decisions).extracting(RetentionDecision::reason).noneMatch(String::isBlank);
     }
 
     private static List<StoredBackup> retainedBackups(RetentionPolicy policy, List<StoredBackup> backups) {
-        return RetentionEvaluator.decideRetention(policy, backups, NOW).stream()
+        return RetentionEvaluator.decideRetention(policy, backups, Set.of(), NOW).stream()
                 .filter(RetentionDecision::kept)
                 .map(RetentionDecision::backup)
                 .toList();

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,7 +114,7 @@ class RetentionTest {
                 backup("2026-12-18T02:00", IntegrityStatus.COMPLETE),
                 backup("2026-12-18T11:55", IntegrityStatus.INCOMPLETE),
                 backup("2027-01-01T02:00", IntegrityStatus.COMPLETE));
-        assertThat(RetentionEvaluator.decideRetention(policy, history, NOW))
+        assertThat(RetentionEvaluator.decideRetention(policy, history, Set.of(), NOW))
                 .extracting(decision ->
                         (decision.kept() ? "keep " : "remove ") + label(decision.backup()) + ": " + decision.reason())
                 .containsExactly(
@@ -136,7 +137,7 @@ class RetentionTest {
     private static String formatRetained(RetentionPolicy policy, List<StoredBackup> history) {
         return String.join(
                 " ",
-                RetentionEvaluator.decideRetention(policy, history, NOW).reversed().stream()
+                RetentionEvaluator.decideRetention(policy, history, Set.of(), NOW).reversed().stream()
                         .filter(RetentionDecision::kept)
                         .map(decision -> label(decision.backup()))
                         .toList());

@@ -10,6 +10,7 @@ import dev.runbook.api.model.UrlHostFormatter;
 import dev.runbook.controlplane.action.execution.ControlPlaneExecutions;
 import dev.runbook.controlplane.model.ApiServerAccess;
 import dev.runbook.controlplane.model.ApiServerStorage;
+import dev.runbook.controlplane.model.EtcdAlarms;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.controlplane.model.ExpectedMemberState;
 import dev.runbook.controlplane.model.StartupRequirement;
@@ -434,9 +435,6 @@ public sealed interface ControlPlaneProbe extends PluginProbe {
     record LeaseRenewalProbe(
             EtcdConnectionConfig access, long since, Optional<List<String>> leaders, Optional<String> prefix)
             implements SshTunnelProbe {
-        public LeaseRenewalProbe(EtcdConnectionConfig access, long since) {
-            this(access, since, Optional.empty(), Optional.empty());
-        }
 
         @Override
         public String describe() {

@@ -48,18 +48,6 @@ public sealed interface EtcdDataAction extends ControlPlaneAction {
             Duration deadline,
             Optional<MemberDataLocation> replaces)
             implements EtcdDataAction {
-        /** Creates an action whose data directory does not replace existing data. */
-        public RestoreSnapshot(
-                EtcdTool tool,
-                String snapshot,
-                String dataDir,
-                Optional<String> walDir,
-                RestoredMemberSpec member,
-                PathAttributes attributes,
-                boolean skipHashCheck,
-                Duration deadline) {
-            this(tool, snapshot, dataDir, walDir, member, attributes, skipHashCheck, deadline, Optional.empty());
-        }
 
         @Override
         public String describe() {

@@ -14,6 +14,7 @@ import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.simulation.SimulatedCluster;
 import dev.runbook.simulator.SimulatedNodeSet;
+import dev.runbook.simulator.SimulationContext;
 import dev.runbook.transport.NodeSet;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class VersionsTest {
     private final ClusterFacts facts =
             FactEdits.editHost(SampleFacts.stacked(), "cp1", FactEdits.withTool("kubelet", "Kubernetes v1.34.3"));
-    private final SimulatedNodeSet fleet = SimulatedNodeSet.of(facts.toFacts());
+    private final SimulatedNodeSet fleet = SimulatedNodeSet.of(facts.toFacts(), SimulationContext.createForDryRun());
 
     @Test
     void readsKubeletVersionsFromHostsAndNodeObjects() {

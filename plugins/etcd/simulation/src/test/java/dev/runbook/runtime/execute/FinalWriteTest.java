@@ -13,6 +13,7 @@ import dev.runbook.runtime.plan.SamplePlans;
 import dev.runbook.simulation.SimulatedCluster;
 import dev.runbook.simulator.InjectedFaultType;
 import dev.runbook.simulator.SimulatedNodeSet;
+import dev.runbook.simulator.SimulationContext;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
@@ -39,7 +40,7 @@ class FinalWriteTest {
     @ParameterizedTest
     @EnumSource(names = {"STACKED", "EXTERNAL"})
     void failsRestoreWhileAlarmRaisedAfterCommitIsActive(RestoreScenario setting) throws IOException {
-        var fleet = SimulatedNodeSet.of(setting.facts().toFacts());
+        var fleet = SimulatedNodeSet.of(setting.facts().toFacts(), SimulationContext.createForDryRun());
 
         var outcome = apply(setting.plan(directory), fleet, event -> {
             if (event instanceof RunEvent.RunCommitted) {
@@ -55,7 +56,7 @@ class FinalWriteTest {
     @Test
     void reportsAlarmWhenEarlierStepFailedOnEveryHost() throws IOException {
         var plan = RestoreScenario.STACKED.plan(directory);
-        var fleet = SimulatedNodeSet.of(RestoreScenario.STACKED.facts().toFacts());
+        var fleet = SimulatedNodeSet.of(RestoreScenario.STACKED.facts().toFacts(), SimulationContext.createForDryRun());
         fleet.nodes().forEach((host, node) -> {
             long beforeCommit = plan.steps().stream()
                     .takeWhile(step -> !step.commits())
@@ -77,7 +78,7 @@ class FinalWriteTest {
         var facts = factsWithNoSpaceAlarm();
         var plan = SamplePlans.requirePlan(
                 new SamplePlans(directory, facts).planBundled("remove-member.yml", "member=etcd3"));
-        var fleet = SimulatedNodeSet.of(facts.toFacts());
+        var fleet = SimulatedNodeSet.of(facts.toFacts(), SimulationContext.createForDryRun());
 
         var outcome = apply(plan, fleet, event -> {
             if (event instanceof RunEvent.RunCommitted) {
@@ -99,7 +100,7 @@ class FinalWriteTest {
         var plan =
                 new SamplePlans(directory, facts).requirePlan("- {hosts: etcd, verify: {etcd: false, writes: true}}");
 
-        assertThat(apply(plan, SimulatedNodeSet.of(facts.toFacts()), _ -> {}))
+        assertThat(apply(plan, SimulatedNodeSet.of(facts.toFacts(), SimulationContext.createForDryRun()), _ -> {}))
                 .isInstanceOf(RunOutcome.RolledBackOutcome.class);
     }
 
@@ -108,7 +109,7 @@ class FinalWriteTest {
         var facts = SampleFacts.stacked();
         var plan =
                 new SamplePlans(directory, facts).requirePlan("- commit:\n- verify: {etcd: false, api_server: true}");
-        var fleet = SimulatedNodeSet.of(facts.toFacts());
+        var fleet = SimulatedNodeSet.of(facts.toFacts(), SimulationContext.createForDryRun());
         SimulatedCluster.of(fleet).setAlarms(NO_SPACE);
 
         assertStuckOnNoSpace(apply(plan, fleet, _ -> {}));

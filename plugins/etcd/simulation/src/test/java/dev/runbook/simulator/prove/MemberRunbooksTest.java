@@ -15,6 +15,7 @@ import dev.runbook.simulation.SimulatedHostSpec;
 import dev.runbook.simulation.files.MemberJoinScenario;
 import dev.runbook.simulation.files.QuorumLossScenario;
 import dev.runbook.simulator.SimulatedNodeSet;
+import dev.runbook.simulator.SimulationContext;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeSet;
@@ -101,7 +102,8 @@ class MemberRunbooksTest {
 
     @Test
     void changesSimulatedMemberListLikeRealEtcd() throws Exception {
-        var node = SimulatedNodeSet.of(SampleFacts.external().toFacts()).node("etcd1");
+        var node = SimulatedNodeSet.of(SampleFacts.external().toFacts(), SimulationContext.createForDryRun())
+                .node("etcd1");
         node.acquireLock(new NodeLockRequest("r1", 1, "me@here", Instant.EPOCH));
         var live = SampleFacts.external().memberStatuses().findFirst().orElseThrow();
         var through = new EtcdctlConnection(

@@ -272,7 +272,8 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                         PathAttributes.PRIVATE_DIRECTORY,
                         // The controller has verified the checksum of the unchanged snapshot.
                         parameters.skipHashCheck() || hasAuth,
-                        time));
+                        time,
+                        Optional.empty()));
             }
             actions.addAll(members);
             actions.add(new TemporaryClusterAction.AwaitTemporaryMembers(

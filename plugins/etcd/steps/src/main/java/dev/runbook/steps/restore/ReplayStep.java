@@ -237,7 +237,8 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                             describeMember(),
                             PathAttributes.PRIVATE_DIRECTORY,
                             true,
-                            timeout),
+                            timeout,
+                            Optional.empty()),
                     new TemporaryClusterAction.ReplaceLog(scratch, MEMBER_NAME, entries),
                     // With a quota, the member could raise an alarm that the original cluster never had.
                     new TemporaryClusterAction.StartTemporaryMember(

@@ -76,7 +76,7 @@ final class RestorePlanner {
         warnings.addAll(DataDiskChecks.findMemoryWarnings(context.host(), member.get()));
         var tool = parameters.version().isEmpty()
                 ? SnapshotRestoreBinary.find(context.facts(), member.get())
-                : TargetEtcdVersion.of(parameters.version().get(), parameters.image(), Optional.empty())
+                : TargetEtcdVersion.of(parameters.version().get(), parameters.image())
                         .findRestoreTool(context, member.get());
         if (tool.isEmpty()) {
             problems.add(RestorePreflightErrors.createMissingToolProblem(context));

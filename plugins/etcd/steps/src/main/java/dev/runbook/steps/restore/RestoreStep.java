@@ -61,7 +61,7 @@ public final class RestoreStep extends ControlPlaneStep<RestoreStep.Parameters> 
         public Parameters {
             RevisionBump.parse(bump);
             version = version.filter(text -> !text.isEmpty());
-            version.ifPresent(text -> TargetEtcdVersion.of(text, image, Optional.empty()));
+            version.ifPresent(text -> TargetEtcdVersion.of(text, image));
         }
     }
 

@@ -8,7 +8,6 @@ import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.EtcdServerBinary;
 import dev.runbook.steps.shared.RunDirectories;
 import dev.runbook.steps.shared.SnapshotRestoreBinary;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,21 +16,20 @@ import java.util.Optional;
  *
  * @param version the version, such as {@code 3.5.30}
  * @param image the image for static pods, or empty to use the current image with another tag
- * @param binariesDirectory the directory on the controller that holds the binaries, for members that run under systemd
  */
-public record TargetEtcdVersion(EtcdVersion version, Optional<String> image, Optional<Path> binariesDirectory) {
+public record TargetEtcdVersion(EtcdVersion version, Optional<String> image) {
     /**
      * The names of the etcd binaries to upload. The server binary is required, and the other binaries are uploaded only
      * if they exist.
      */
     public static final List<String> BINARIES = List.of("etcd", "etcdctl", "etcdutl");
 
-    public static TargetEtcdVersion of(String version, Optional<String> image, Optional<Path> binariesDirectory) {
+    public static TargetEtcdVersion of(String version, Optional<String> image) {
         var parsed = EtcdVersion.find(version)
                 .filter(found -> found.toString().equals(version) && found.patch() >= 0)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "version must be a full etcd version such as 3.5.30, not " + version));
-        return new TargetEtcdVersion(parsed, image.filter(text -> !text.isBlank()), binariesDirectory);
+        return new TargetEtcdVersion(parsed, image.filter(text -> !text.isBlank()));
     }
 
     /** Returns the new image for a static pod. kubeadm's tags are a version and a build number, as in 3.5.30-0. */

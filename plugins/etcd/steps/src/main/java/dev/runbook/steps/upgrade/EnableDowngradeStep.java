@@ -21,7 +21,7 @@ public final class EnableDowngradeStep extends ControlPlaneStep<EnableDowngradeS
             @Doc("The target etcd version. It must match the version in the preceding `stage-etcd` step.")
             String version) {
         public Parameters {
-            TargetEtcdVersion.of(version, Optional.empty(), Optional.empty());
+            TargetEtcdVersion.of(version, Optional.empty());
         }
     }
 

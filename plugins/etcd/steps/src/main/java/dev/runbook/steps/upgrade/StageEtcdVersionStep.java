@@ -87,7 +87,7 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
             List<String> allow) {
         public Parameters {
             allow = List.copyOf(allow);
-            TargetEtcdVersion.of(version, image, binaries);
+            TargetEtcdVersion.of(version, image);
             retainedBy = retainedBy.filter(run -> !run.isEmpty());
             if (retainedBy.filter(run -> !RunIdentity.isValidRunId(run)).isPresent()) {
                 throw new IllegalArgumentException(
@@ -96,7 +96,7 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
         }
 
         TargetEtcdVersion targetVersion() {
-            return TargetEtcdVersion.of(version, image, binaries);
+            return TargetEtcdVersion.of(version, image);
         }
     }
 

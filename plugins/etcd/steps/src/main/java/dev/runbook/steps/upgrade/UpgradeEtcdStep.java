@@ -32,7 +32,7 @@ public final class UpgradeEtcdStep extends ControlPlaneStep<UpgradeEtcdStep.Para
             @Default("false")
             boolean stopped) {
         public Parameters {
-            TargetEtcdVersion.of(version, image, Optional.empty());
+            TargetEtcdVersion.of(version, image);
         }
     }
 
@@ -60,7 +60,7 @@ public final class UpgradeEtcdStep extends ControlPlaneStep<UpgradeEtcdStep.Para
 
     @Override
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
-        var next = TargetEtcdVersion.of(parameters.version(), parameters.image(), Optional.empty());
+        var next = TargetEtcdVersion.of(parameters.version(), parameters.image());
         var member = context.facts().member();
         boolean active = next.isRunningAndConfiguredOn(context.facts());
         // Always set the etcd image of a stopped static pod, because an earlier step may have replaced its manifest.

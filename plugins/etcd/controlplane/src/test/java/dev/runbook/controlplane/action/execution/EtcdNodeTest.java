@@ -339,7 +339,8 @@ class EtcdNodeTest {
                 spec,
                 PathAttributes.PRIVATE_DIRECTORY,
                 false,
-                TIMEOUT);
+                TIMEOUT,
+                Optional.empty());
     }
 
     @Test

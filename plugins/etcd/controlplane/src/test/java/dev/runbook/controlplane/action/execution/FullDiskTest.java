@@ -145,7 +145,8 @@ class FullDiskTest {
                 MEMBER,
                 PRIVATE,
                 false,
-                TIMEOUT);
+                TIMEOUT,
+                Optional.empty());
     }
 
     @Test

@@ -51,7 +51,8 @@ class RenewedLeasesTest {
             put(etcd, RENEWED);
             var access = new EtcdConnectionConfig("127.0.0.1", etcd.clientPort, Optional.empty());
             var wait = new WaitForProbeAction(
-                    new ControlPlaneProbe.LeaseRenewalProbe(access, 1 + RESTORED.size()),
+                    new ControlPlaneProbe.LeaseRenewalProbe(
+                            access, 1 + RESTORED.size(), Optional.empty(), Optional.empty()),
                     SHORT_TIMEOUT,
                     ActionExecutionPhase.FORWARD);
 
@@ -66,7 +67,9 @@ class RenewedLeasesTest {
                                     .startsWith("leases were not renewed by nodes gone (restart")
                                     .contains("; API servers 10.0.0.1 (")
                                     .doesNotContain("controllers"));
-            assertThat(node.evaluateProbe(new ControlPlaneProbe.LeaseRenewalProbe(access, 1), SHORT_TIMEOUT))
+            assertThat(node.evaluateProbe(
+                            new ControlPlaneProbe.LeaseRenewalProbe(access, 1, Optional.empty(), Optional.empty()),
+                            SHORT_TIMEOUT))
                     .isEqualTo(new ProbeResult.ProbeSuccess());
 
             // A lease that the run has released must be acquired again.

@@ -136,7 +136,8 @@ class ScratchClusterTest {
                 spec,
                 PathAttributes.PRIVATE_DIRECTORY,
                 false,
-                TIMEOUT);
+                TIMEOUT,
+                Optional.empty());
     }
 
     /** Each temporary member learns the address of its peer only from the restored data. */

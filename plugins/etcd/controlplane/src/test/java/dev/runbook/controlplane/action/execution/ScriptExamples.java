@@ -171,7 +171,8 @@ final class ScriptExamples {
                         MEMBER,
                         PathAttributes.PRIVATE_DIRECTORY,
                         false,
-                        MINUTE),
+                        MINUTE,
+                        Optional.empty()),
                 new TemporaryClusterAction.CopyMemberData(SCRATCH, "salvage", MEMBER_FILES, MINUTE),
                 new TemporaryClusterAction.CopyDatabase(SCRATCH, SCRATCH.path() + "/database.db", MEMBER_FILES, MINUTE),
                 startMemberAction(new EtcdTool.HostBinary("etcd", "/usr/bin/etcd"), Optional.empty(), true),
@@ -323,7 +324,8 @@ final class ScriptExamples {
                 MEMBER,
                 PathAttributes.PRIVATE_DIRECTORY,
                 false,
-                MINUTE);
+                MINUTE,
+                Optional.empty());
     }
 
     static List<Probe> probes() {

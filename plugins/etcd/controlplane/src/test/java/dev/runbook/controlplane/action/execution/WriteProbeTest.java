@@ -73,7 +73,10 @@ class WriteProbeTest {
                                     .contains("runbook apply make-room"));
             assertThat(probeWarning(node, new ControlPlaneProbe.MemberWritableProbe(access(etcd), List.of("NOSPACE"))))
                     .startsWith("etcd still rejects writes");
-            assertThat(probeWarning(node, new ControlPlaneProbe.LeaseRenewalProbe(access(etcd), 1)))
+            assertThat(probeWarning(
+                            node,
+                            new ControlPlaneProbe.LeaseRenewalProbe(
+                                    access(etcd), 1, Optional.empty(), Optional.empty())))
                     .startsWith("leases cannot be renewed because alarm NOSPACE")
                     .doesNotContain("kubelet");
         }
