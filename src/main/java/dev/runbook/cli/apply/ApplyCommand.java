@@ -56,12 +56,12 @@ public final class ApplyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         var clock = Clock.systemUTC();
-        var target = options.targetOptions();
+        var target = options.target;
         var reporting = ReportCollector.of(options, clock, "apply");
         var store = StateDirectory.openRunStore();
         var run = new ApplyWorkflow(reporting, clock, store);
         var settings = new ApplyWorkflow.ApplySettings(
-                confirmation.assumeYes(), timings, true, details.shouldShowDetails(), completeness.isStrict());
+                confirmation.assumeYes, timings, true, details.details, completeness.strict);
         var connections = nodes.connectionOptions();
         var identity = RunIdentityGenerator.createRunIdentity(store, clock);
         var decrypted = new DecryptedFileCleaner(store, clock);
@@ -77,7 +77,7 @@ public final class ApplyCommand implements Callable<Integer> {
                         ? run.apply(
                                 requireNoOverrides(saved.get()),
                                 target.inventories(),
-                                target.inputValues(),
+                                target.values,
                                 connections,
                                 settings)
                         : run.apply(target.buildRequest().with(backups), identity, connections, settings);
@@ -94,8 +94,7 @@ public final class ApplyCommand implements Callable<Integer> {
 
     /** Rejects options that would alter a saved plan, which must be applied exactly as it was confirmed. */
     private SavedPlan requireNoOverrides(SavedPlan saved) throws UsageException {
-        if (options.targetOptions().hasFilters()
-                || !(options.targetOptions().inputValues().isEmpty() || RunSecrets.areSecretsUsedBy(saved))) {
+        if (options.target.hasFilters() || !(options.target.values.isEmpty() || RunSecrets.areSecretsUsedBy(saved))) {
             throw new UsageException(
                     "the inputs, hosts and steps of a saved plan cannot be changed; pass -e, --limit, --unreachable"
                             + " and --tags to `runbook plan` instead");

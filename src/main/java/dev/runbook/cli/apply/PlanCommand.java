@@ -109,11 +109,7 @@ public final class PlanCommand implements Callable<Integer> {
                     directory,
                     downloads.isDownloadEnabled());
             var code = planRunbook(
-                    reporting,
-                    clock,
-                    store,
-                    run,
-                    options.targetOptions().buildRequest().with(backups));
+                    reporting, clock, store, run, options.target.buildRequest().with(backups));
             if (file != null && (code == ExitCode.DONE || code == ExitCode.CHANGES)) {
                 decrypted.keepForSavedPlan(run.id());
             }
@@ -130,7 +126,7 @@ public final class PlanCommand implements Callable<Integer> {
         var hosts = new CliHostConnector(nodes.connectionOptions());
         var view = new PlanningProgressPrinter(reporting, clock, runProbes);
         var result = new Engine(store, hosts, clock)
-                .plan(hosts.attachPasswordProviders(request), run, completeness.isStrict(), view);
+                .plan(hosts.attachPasswordProviders(request), run, completeness.strict, view);
         if (result instanceof PlanResult.MissingInput missing
                 && request.runbook().equals(options.runbook())) {
             return planRunbookThatCreatesMissingInput(reporting, clock, store, missing.source(), missing.file());
@@ -143,9 +139,9 @@ public final class PlanCommand implements Callable<Integer> {
                     ready.plan(),
                     () -> {
                         outage.show(terminal);
-                        impact.show(terminal, details.shouldShowDetails());
+                        impact.show(terminal, details.details);
                     },
-                    details.shouldShowDetails());
+                    details.details);
             terminal.printLines(FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));
             terminal.println("Nothing was changed.");
             var context = new PlanReportPage.PlanPageContext(
@@ -259,7 +255,7 @@ public final class PlanCommand implements Callable<Integer> {
                         outage.show(terminal);
                         terminal.printLines(saved.impact());
                     },
-                    details.shouldShowDetails());
+                    details.details);
             terminal.printLines(FinallySectionRunner.describe(saved.call().supplementaryPlanDataOrEmpty()));
             terminal.println("Created at " + saved.plan().run().planned() + " from "
                     + saved.call().runbookFile() + ".");

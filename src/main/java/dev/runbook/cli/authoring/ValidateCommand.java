@@ -70,7 +70,7 @@ public final class ValidateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (ruleToExplain != null) {
-            explainLintRule(Terminal.forCurrentProcess(options.outputOptions()), ruleToExplain);
+            explainLintRule(Terminal.forCurrentProcess(options.output), ruleToExplain);
             return ExitCode.DONE.number();
         }
         var reporting = ReportCollector.of(options, Clock.systemUTC(), "validate");
@@ -86,7 +86,7 @@ public final class ValidateCommand implements Callable<Integer> {
     private ExitCode validateAllRunbooks(ReportCollector reporting) {
         var result = validateRunbookFile(reporting, options.runbook());
         for (var argument : moreRunbooks) {
-            if (validateRunbookFile(reporting, options.targetOptions().resolveRunbook(argument)) != ExitCode.DONE) {
+            if (validateRunbookFile(reporting, options.target.resolveRunbook(argument)) != ExitCode.DONE) {
                 result = ExitCode.BAD_INPUT;
             }
         }
@@ -94,8 +94,7 @@ public final class ValidateCommand implements Callable<Integer> {
     }
 
     private ExitCode validateRunbookFile(ReportCollector reporting, Path runbook) {
-        var checked = new RunbookValidator(Catalog.installed())
-                .validate(options.targetOptions().buildRequest(runbook));
+        var checked = new RunbookValidator(Catalog.installed()).validate(options.target.buildRequest(runbook));
         var problems = checked.problems();
         reporting.reportProblems(problems);
         int errors = (int) problems.stream().filter(Problem::isError).count();

@@ -49,12 +49,11 @@ public final class RefusedRunDiagnosis {
     private static void diagnose(
             Terminal terminal, List<Problem> problems, RunbookOptions options, ConnectionOptions connections)
             throws UsageException, IOException, InterruptedException {
-        var inventories = options.targetOptions().inventories();
+        var inventories = options.target.inventories();
         if (inventories.isEmpty() || !hasRealEtcdHosts(inventories, connections)) {
             return;
         }
-        var opened = DoctorSession.open(
-                terminal, inventories, options.outputOptions().inventoryArguments(), connections);
+        var opened = DoctorSession.open(terminal, inventories, options.output.inventoryArguments(), connections);
         if (opened.isEmpty()) {
             return;
         }

@@ -141,7 +141,7 @@ final class ApiWriteOptions {
         }
         boolean deletes = plan.objects().stream().anyMatch(planned -> planned.action() == PlannedObject.Action.DELETE);
         if (!changes.isEmpty()
-                && !confirm.assumeYes()
+                && !confirm.assumeYes
                 && !terminal.confirm("Restore the objects marked with + or ~"
                         + (deletes ? ", and delete those marked with x?" : "?"))) {
             return ExitCode.BAD_INPUT;

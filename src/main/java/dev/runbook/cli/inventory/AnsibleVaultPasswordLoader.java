@@ -20,13 +20,13 @@ public record AnsibleVaultPasswordLoader(ConnectionOptions options) implements A
     @Override
     public List<SensitiveString> find(Optional<Path> configured) throws PasswordUnavailableException {
         var passwords = new ArrayList<SensitiveString>();
-        if (options.askVaultPassword()) {
+        if (options.askVaultPassword) {
             var console = Terminal.findConsole()
                     .orElseThrow(() -> new PasswordUnavailableException(
                             "--ask-vault-pass requires a terminal; use --vault-password-file FILE instead"));
             options.promptForPassword("Vault password: ", console).ifPresent(passwords::add);
         }
-        for (var file : options.vaultPasswordFiles()) {
+        for (var file : options.vaultPasswordFiles) {
             passwords.add(read(file));
         }
         if (passwords.isEmpty()) {

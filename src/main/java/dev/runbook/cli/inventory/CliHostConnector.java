@@ -51,8 +51,7 @@ public record CliHostConnector(ConnectionOptions options) implements HostConnect
     }
 
     DefaultHostConnector createConnector(Optional<SensitiveString> password) throws UsageException {
-        var shell = ShellSettings.defaults()
-                .withReconnectTimeout(Duration.ofSeconds(options.unreachableHostTimeoutSeconds()));
+        var shell = ShellSettings.defaults().withReconnectTimeout(Duration.ofSeconds(options.lostNodeTimeoutSeconds));
         return new DefaultHostConnector(buildSshSettings(), shell, password, ProgramVersion.number());
     }
 
@@ -65,15 +64,13 @@ public record CliHostConnector(ConnectionOptions options) implements HostConnect
         var defaults = SshSettings.defaults(Path.of(System.getProperty("user.home")));
         var agent = System.getenv("SSH_AUTH_SOCK");
         return new SshSettings(
-                options.knownHosts().isEmpty() ? defaults.knownHosts() : options.knownHosts(),
-                options.acceptNewHostKeys(),
-                Duration.ofSeconds(options.connectTimeoutSeconds()),
+                options.knownHosts.isEmpty() ? defaults.knownHosts() : options.knownHosts,
+                options.acceptNewHostKeys,
+                Duration.ofSeconds(options.connectTimeoutSeconds),
                 defaults.keepAlive(),
                 key.map(List::of).orElse(defaults.defaultKeys()),
                 agent == null || agent.isEmpty() ? Optional.empty() : Optional.of(Path.of(agent)),
                 Optional.of(new SshSettings.OpenSshConfigLocation(
-                        Path.of(System.getProperty("user.home")),
-                        Optional.empty(),
-                        options.knownHosts().isEmpty())));
+                        Path.of(System.getProperty("user.home")), Optional.empty(), options.knownHosts.isEmpty())));
     }
 }

@@ -30,7 +30,7 @@ public final class SudoPasswordProvider {
     /** Returns whether {@link #readSudoPassword} will provide a password. Simulated hosts do not need a password. */
     public static SudoPasswordAvailability determineSudoPasswordStatus(ConnectionOptions options) {
         return options.simulate()
-                        || options.askBecomePassword()
+                        || options.askBecomePassword
                         || options.becomePasswordFile().isPresent()
                         || System.getenv(PASSWORD_VARIABLE) != null
                         || findPasswordCommand(options).isPresent()
@@ -39,7 +39,7 @@ public final class SudoPasswordProvider {
     }
 
     public static Optional<SensitiveString> readSudoPassword(ConnectionOptions options) throws UsageException {
-        if (options.askBecomePassword()) {
+        if (options.askBecomePassword) {
             var console = Terminal.findConsole()
                     .orElseThrow(() -> new UsageException(
                             "--ask-become-pass requires a terminal; use --become-password-file FILE instead"));

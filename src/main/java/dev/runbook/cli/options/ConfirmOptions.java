@@ -7,9 +7,5 @@ public final class ConfirmOptions {
     @Option(
             names = {"-y", "--yes"},
             description = "Do not ask for confirmation.")
-    boolean assumeYes;
-
-    public boolean assumeYes() {
-        return assumeYes;
-    }
+    public boolean assumeYes;
 }

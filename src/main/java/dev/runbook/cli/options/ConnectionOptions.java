@@ -25,7 +25,7 @@ public final class ConnectionOptions {
             paramLabel = "FILE",
             description =
                     "A file of trusted host keys in OpenSSH format. Can be repeated. Default: ~/.ssh/known_hosts.")
-    List<Path> knownHosts = new ArrayList<>();
+    public List<Path> knownHosts = new ArrayList<>();
 
     @Option(
             names = "--private-key",
@@ -39,12 +39,12 @@ public final class ConnectionOptions {
             names = "--accept-new-host-keys",
             description = "Accept the keys of unknown hosts and add them to the known hosts file. Changed host keys are"
                     + " still rejected.")
-    boolean acceptNewHostKeys;
+    public boolean acceptNewHostKeys;
 
     @Option(
             names = {"-K", "--ask-become-pass"},
             description = "Prompt for the sudo password for hosts that have no password in the inventory.")
-    boolean askBecomePassword;
+    public boolean askBecomePassword;
 
     @Option(
             names = "--become-password-file",
@@ -69,17 +69,17 @@ public final class ConnectionOptions {
                     "A file that contains the Ansible Vault password, or an executable that prints it. Used to decrypt"
                             + " passwords in inventories. Can be repeated. Default: the file set in the Ansible"
                             + " configuration.")
-    List<Path> vaultPasswordFiles = new ArrayList<>();
+    public List<Path> vaultPasswordFiles = new ArrayList<>();
 
     @Option(names = "--ask-vault-pass", description = "Prompt for the Ansible Vault password.")
-    boolean askVaultPassword;
+    public boolean askVaultPassword;
 
     @Option(
             names = "--connect-timeout",
             paramLabel = "SECONDS",
             defaultValue = "10",
             description = "The connection timeout (default: ${DEFAULT-VALUE}).")
-    int connectTimeoutSeconds = 10;
+    public int connectTimeoutSeconds = 10;
 
     @Option(
             names = "--lost-node-timeout",
@@ -87,7 +87,7 @@ public final class ConnectionOptions {
             defaultValue = "120",
             description = "How long to wait for a host to reconnect during a run before treating it as failed (default:"
                     + " ${DEFAULT-VALUE}).")
-    int lostNodeTimeoutSeconds = 120;
+    public int lostNodeTimeoutSeconds = 120;
 
     private boolean simulate;
     private Optional<Path> facts = Optional.empty();
@@ -128,20 +128,8 @@ public final class ConnectionOptions {
         return simulate;
     }
 
-    public List<Path> knownHosts() {
-        return knownHosts;
-    }
-
     public Optional<Path> privateKey() {
         return Optional.ofNullable(privateKey);
-    }
-
-    public boolean acceptNewHostKeys() {
-        return acceptNewHostKeys;
-    }
-
-    public boolean askBecomePassword() {
-        return askBecomePassword;
     }
 
     public Optional<Path> becomePasswordFile() {
@@ -150,14 +138,6 @@ public final class ConnectionOptions {
 
     public Optional<String> becomePasswordCommand() {
         return Optional.ofNullable(becomePasswordCommand);
-    }
-
-    public List<Path> vaultPasswordFiles() {
-        return vaultPasswordFiles;
-    }
-
-    public boolean askVaultPassword() {
-        return askVaultPassword;
     }
 
     public Optional<SensitiveString> promptForPassword(String prompt, Console console) {
@@ -211,13 +191,5 @@ public final class ConnectionOptions {
         }
         privateKey().ifPresent(file -> arguments.addAll(List.of("-i", file.toString())));
         return arguments;
-    }
-
-    public int connectTimeoutSeconds() {
-        return connectTimeoutSeconds;
-    }
-
-    public int unreachableHostTimeoutSeconds() {
-        return lostNodeTimeoutSeconds;
     }
 }

@@ -18,7 +18,7 @@ public final class OutputOptions {
     @Option(
             names = "--no-color",
             description = "Disable colored output, even on a terminal. Setting NO_COLOR has the same effect.")
-    boolean noColour;
+    public boolean noColour;
 
     @Option(names = "--debug", description = "Show the stack trace of an internal error.")
     boolean debug;
@@ -30,10 +30,6 @@ public final class OutputOptions {
 
     public boolean json() {
         return json;
-    }
-
-    public boolean isColorDisabled() {
-        return noColour;
     }
 
     /** Returns the command's inventories for use in hints: as the user typed them, or as they were saved after discovery. */

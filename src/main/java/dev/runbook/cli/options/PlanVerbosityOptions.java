@@ -9,9 +9,5 @@ public final class PlanVerbosityOptions {
             description =
                     "Show every step, batch and action, including unchanged steps. During a run, also show the output"
                             + " of commands.")
-    boolean details;
-
-    public boolean shouldShowDetails() {
-        return details;
-    }
+    public boolean details;
 }

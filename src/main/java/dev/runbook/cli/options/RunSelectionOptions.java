@@ -14,7 +14,7 @@ public final class RunSelectionOptions {
     @Parameters(
             paramLabel = "RUN",
             description = "The run ID, as listed by `runbook runs` or by `runbook runs --from-node HOST -i INVENTORY`.")
-    String run = "";
+    public String run = "";
 
     @Mixin
     InventoryOverrideOptions inventory = new InventoryOverrideOptions();
@@ -42,7 +42,7 @@ public final class RunSelectionOptions {
             description =
                     "If another process on this machine is executing the run, ask that process to stop, and continue"
                             + " after it has stopped.")
-    boolean takeOver;
+    public boolean takeOver;
 
     @Option(
             names = "--file",
@@ -50,11 +50,7 @@ public final class RunSelectionOptions {
             description =
                     "The local path of a file that still needs to be uploaded to the hosts, such as the snapshot. Can"
                             + " be repeated.")
-    List<Path> files = new ArrayList<>();
-
-    public String runId() {
-        return run;
-    }
+    public List<Path> files = new ArrayList<>();
 
     public List<Path> inventories() {
         return inventory.inventories();
@@ -66,14 +62,5 @@ public final class RunSelectionOptions {
 
     public Optional<String> trustedPlanDigest() {
         return Optional.ofNullable(trustedPlan);
-    }
-
-    /** Returns whether to first stop another local process that is still executing the run. */
-    public boolean shouldTakeOver() {
-        return takeOver;
-    }
-
-    public List<Path> filesToUpload() {
-        return files;
     }
 }

@@ -41,7 +41,7 @@ public final class RunbookTargetOptions {
             names = {"-e", "--extra-vars"},
             paramLabel = "NAME=VALUE",
             description = "Set inputs as NAME=VALUE, as @FILE.yml, or as a YAML or JSON mapping. Can be repeated.")
-    List<String> values = new ArrayList<>();
+    public List<String> values = new ArrayList<>();
 
     @Option(
             names = {"-l", "--limit"},
@@ -103,10 +103,6 @@ public final class RunbookTargetOptions {
 
     public List<Path> inventories() {
         return inventory.inventories();
-    }
-
-    public List<String> inputValues() {
-        return values;
     }
 
     /** Returns whether the command line restricts the hosts or steps. */

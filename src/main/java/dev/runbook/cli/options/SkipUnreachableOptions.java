@@ -8,9 +8,5 @@ public final class SkipUnreachableOptions {
             names = "--strict",
             description = "Refuse to run if any host or etcd member would be skipped. By default, some runs, such as"
                     + " backups, skip unreachable hosts.")
-    boolean strict;
-
-    public boolean isStrict() {
-        return strict;
-    }
+    public boolean strict;
 }

@@ -69,9 +69,8 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         var connections = new ConnectionOptions().simulate(true).facts(factsOptions.factsFile());
         var terminal = reporting.terminal();
         var access = new BackupStoreConnector(new BackupKeyOptions(), connections);
-        var request = options.targetOptions()
-                .buildRequest()
-                .with(new BackupDownloadCache(terminal::printNote, access, scratch, true));
+        var request =
+                options.target.buildRequest().with(new BackupDownloadCache(terminal::printNote, access, scratch, true));
         if (request.inventories().isEmpty()) {
             var shipped = ShippedFileLocator.installationDirectory().resolve("inventory");
             request = withInventoriesAndValues(

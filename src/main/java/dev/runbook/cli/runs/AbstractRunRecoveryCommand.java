@@ -43,14 +43,14 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.forCurrentProcess(options.outputOptions());
+        var terminal = Terminal.forCurrentProcess(options.output);
         var problems = new ArrayList<Problem>();
         var secrets = loadSecrets(problems::add);
         terminal.printProblems(problems);
         if (problems.stream().anyMatch(Problem::isError)) {
             return ExitCode.BAD_INPUT.number();
         }
-        var connections = options.connectionOptions();
+        var connections = options.connections;
         var hosts = new InventoryConnectionFactory(terminal, selection.inventories(), connections).hosts();
         var engine = new Engine(StateDirectory.openRunStore(), hosts.connector(), Clock.systemUTC());
         // Do not prompt again if the user has already confirmed taking over the run. The exception is a revert, because
@@ -59,13 +59,13 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
                 || (selection.takeoverHost().isPresent() && purpose() != RecoveryRequest.Purpose.REVERT);
         var request = new RecoveryRequest(
                 purpose(),
-                selection.runId(),
+                selection.run,
                 hosts.request(),
                 secrets,
                 selection.takeoverHost(),
                 selection.trustedPlanDigest(),
-                selection.shouldTakeOver(),
-                selection.filesToUpload());
+                selection.takeOver,
+                selection.files);
         var code = switch (engine.takeOver(request, new RecoveryPrinter(terminal, options.assumeYes()))) {
             case TakeoverResult.AvailableRun(var run) ->
                 finishRun(

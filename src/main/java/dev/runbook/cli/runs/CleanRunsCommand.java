@@ -61,7 +61,7 @@ final class CleanRunsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.forCurrentProcess(options.outputOptions());
+        var terminal = Terminal.forCurrentProcess(options.output);
         var store = StateDirectory.openRunStore();
         var clock = Clock.systemUTC();
         var age = parseMinimumAge();
@@ -81,8 +81,7 @@ final class CleanRunsCommand implements Callable<Integer> {
         if (named.isEmpty() && !runs.isEmpty()) {
             return ExitCode.DONE.number();
         }
-        var hosts =
-                new InventoryConnectionFactory(terminal, inventory.inventories(), options.connectionOptions()).hosts();
+        var hosts = new InventoryConnectionFactory(terminal, inventory.inventories(), options.connections).hosts();
         return new CleanupWorkflow(new Engine(store, hosts.connector(), clock), terminal, options.assumeYes())
                 .clean(new CleanupPlan.Selection(named, age, skipped), hosts.request())
                 .number();

@@ -45,9 +45,8 @@ public final class UnlockCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.forCurrentProcess(options.outputOptions());
-        var hosts =
-                new InventoryConnectionFactory(terminal, inventory.inventories(), options.connectionOptions()).hosts();
+        var terminal = Terminal.forCurrentProcess(options.output);
+        var hosts = new InventoryConnectionFactory(terminal, inventory.inventories(), options.connections).hosts();
         var opened = names.isEmpty() ? hosts.openAllHosts() : hosts.open(names);
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT.number();

@@ -112,7 +112,7 @@ final class RenderScheduleCommand implements Callable<Integer> {
                     .load(RunbookTargetOptions.buildRequest(
                                     request.runbook(),
                                     inventories,
-                                    target.inputValues(),
+                                    target.values,
                                     request.limit(),
                                     List.copyOf(request.tags()))
                             .withUnreachableHosts(request.unreachable()));
@@ -144,8 +144,8 @@ final class RenderScheduleCommand implements Callable<Integer> {
                 target.inventories().stream()
                         .map(ScheduledCommandLine::toAbsolutePath)
                         .toList(),
-                ScheduledCommandLine.resolveValues(target.inputValues(), loaded),
-                ScheduledCommandLine.buildApplyOptions(target.buildRequest(), completeness.isStrict()),
+                ScheduledCommandLine.resolveValues(target.values, loaded),
+                ScheduledCommandLine.buildApplyOptions(target.buildRequest(), completeness.strict),
                 scheduler.systemd ? schedule.validateSystemdCalendarExpression() : schedule.times(),
                 schedule.zone(),
                 schedule.runTimeout());

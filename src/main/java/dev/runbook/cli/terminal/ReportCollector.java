@@ -69,18 +69,14 @@ public final class ReportCollector {
 
     /** Creates a report collector for a command that operates on a runbook. */
     public static ReportCollector of(RunbookOptions options, Clock clock, String command) {
-        var terminal = Terminal.forCurrentProcess(options.outputOptions());
-        options.targetOptions().findShippedRunbook().ifPresent(file -> {
+        var terminal = Terminal.forCurrentProcess(options.output);
+        options.target.findShippedRunbook().ifPresent(file -> {
             terminal.emitJson(new CliJsonOutput.ShippedRunbook(file.toString()));
             terminal.println("Using the runbook " + file + ", which is shipped with this program.");
         });
         var collector = new ReportCollector(
-                terminal,
-                options.reportOptions(),
-                clock,
-                command,
-                options.runbook().toString());
-        collector.suggestedRunbook = options.targetOptions().suggestRunbook();
+                terminal, options.reports, clock, command, options.runbook().toString());
+        collector.suggestedRunbook = options.target.suggestRunbook();
         return collector;
     }
 

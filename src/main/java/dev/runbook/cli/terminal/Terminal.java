@@ -66,7 +66,7 @@ public final class Terminal {
 
     /** Returns this process's terminal. Color is used only on a TTY and if NO_COLOR is unset (no-color.org). */
     public static Terminal forCurrentProcess(OutputOptions options) {
-        boolean colour = !options.isColorDisabled() && isTerminal() && System.getenv("NO_COLOR") == null;
+        boolean colour = !options.noColour && isTerminal() && System.getenv("NO_COLOR") == null;
         var style = colour ? OutputStyle.COLOUR : OutputStyle.PLAIN;
         boolean redraws = isTerminal() && !options.json() && supportsCursorMovement(System.getenv("TERM"));
         var terminal = new Terminal(
