@@ -2,7 +2,6 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.api.model.ByteSizeFormatter;
 import dev.runbook.api.model.CountFormatter;
-import dev.runbook.api.step.Durations;
 import dev.runbook.backup.catalog.BackupCatalog;
 import dev.runbook.backup.catalog.BackupContinuity;
 import dev.runbook.backup.catalog.BackupPruner;
@@ -11,6 +10,7 @@ import dev.runbook.backup.retention.RetentionInterval;
 import dev.runbook.backup.retention.RetentionPolicy;
 import dev.runbook.backup.store.BackupStore;
 import dev.runbook.backup.store.BackupStoreException;
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.reporting.json.BackupJsonOutput;
@@ -199,9 +199,7 @@ final class BackupPruneCommand implements Callable<Integer> {
     private RetentionPolicy buildPolicy() throws UsageException {
         Optional<Duration> period = within == null
                 ? Optional.empty()
-                : Optional.of(Durations.parse(within)
-                        .orElseThrow(() -> new UsageException("--keep-within " + within
-                                + " is not a valid duration; use a value such as 7d or 12h")));
+                : Optional.of(OptionValues.parseDuration("--keep-within", within, "7d or 12h"));
         var counts = new EnumMap<RetentionInterval, Integer>(RetentionInterval.class);
         Optional.ofNullable(last).ifPresent(count -> counts.put(RetentionInterval.LAST, count));
         Optional.ofNullable(hourly).ifPresent(count -> counts.put(RetentionInterval.HOURLY, count));

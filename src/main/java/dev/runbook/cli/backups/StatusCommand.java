@@ -10,6 +10,7 @@ import dev.runbook.backup.catalog.BackupFinder;
 import dev.runbook.backup.catalog.ClusterBackupCatalog;
 import dev.runbook.backup.metrics.BackupMetrics;
 import dev.runbook.backup.metrics.ClusterBackupStatus;
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
@@ -59,7 +60,9 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, UsageException {
-        var limit = parseMaxAge();
+        Optional<Duration> limit = maxAge == null
+                ? Optional.empty()
+                : Optional.of(OptionValues.parseDuration("--max-age", maxAge, "26h or 2d"));
         var terminal = access.createTerminal();
         var now = Instant.now();
         BackupCatalog catalog;
@@ -105,15 +108,6 @@ final class StatusCommand implements Callable<Integer> {
         terminal.printNote(
                 "runbook: no complete backup in the last " + maxAge + " for " + String.join(", ", staleClusters));
         return ExitCode.CHANGES.number();
-    }
-
-    private Optional<Duration> parseMaxAge() throws UsageException {
-        if (maxAge == null) {
-            return Optional.empty();
-        }
-        return Optional.of(Durations.parse(maxAge)
-                .orElseThrow(() -> new UsageException(
-                        "--max-age " + maxAge + " is not a valid duration; use a value such as 26h or 2d")));
     }
 
     private static List<String> toRow(ClusterBackupCatalog cluster, Instant now) {

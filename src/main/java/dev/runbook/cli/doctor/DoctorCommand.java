@@ -7,6 +7,7 @@ import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
@@ -122,9 +123,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 .orElseThrow(() -> new UsageException(
                         "--duration " + duration + " is invalid; specify 0s or a duration from 2s to 10m, such as 30s"))
                 .dividedBy(SAMPLE_INTERVAL);
-        var expiryWarning = Durations.parse(within)
-                .orElseThrow(() ->
-                        new UsageException("--within " + within + " is not a valid duration; use a value such as 30d"));
+        var expiryWarning = OptionValues.parseDuration("--within", within, "30d");
         for (var file : Stream.of(html, metrics).filter(Objects::nonNull).toList()) {
             ReportFile.requireWritable(file);
         }

@@ -2,9 +2,9 @@ package dev.runbook.cli.history;
 
 import com.google.common.net.HostAndPort;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.step.Durations;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.ConfirmOptions;
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.Terminal;
@@ -120,9 +120,7 @@ final class ApiWriteOptions {
     }
 
     private Duration parseWait() throws UsageException {
-        return Durations.parse(wait)
-                .orElseThrow(() ->
-                        new UsageException("--wait " + wait + " is not a valid duration; use a value such as 5m"));
+        return OptionValues.parseDuration("--wait", wait, "5m");
     }
 
     ExitCode confirmAndExecute(Terminal terminal, UndeletePlan plan, ApiClient client)

@@ -2,6 +2,7 @@ package dev.runbook.cli.inventory;
 
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.inventory.vault.AnsibleVaultPasswordProvider;
 import java.io.IOException;
@@ -30,8 +31,7 @@ public record AnsibleVaultPasswordLoader(ConnectionOptions options) implements A
             passwords.add(read(file));
         }
         if (passwords.isEmpty()) {
-            var defaultFile = Optional.ofNullable(System.getenv("ANSIBLE_VAULT_PASSWORD_FILE"))
-                    .filter(value -> !value.isEmpty())
+            var defaultFile = OptionValues.readVariable("ANSIBLE_VAULT_PASSWORD_FILE")
                     .map(Path::of)
                     .or(() -> configured);
             if (defaultFile.isPresent()) {

@@ -9,6 +9,7 @@ import dev.runbook.backup.store.BackupStore;
 import dev.runbook.backup.writer.DefaultBackupWriter;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.formats.crypto.AgeDecryptionKeys;
 import dev.runbook.formats.crypto.AllowedSigners;
 import dev.runbook.runner.UsageException;
@@ -56,17 +57,12 @@ public record BackupStoreConnector(BackupKeyOptions keys, ConnectionOptions conn
 
     @Override
     public AgeDecryptionKeys readAgeIdentities() throws IOException {
-        var file = keys.ageIdentityFile().or(BackupStoreConnector::findDefaultIdentityFile);
+        var file = keys.ageIdentityFile()
+                .or(() -> OptionValues.readVariable("RUNBOOK_AGE_IDENTITY").map(Path::of));
         var identities = file.isEmpty() ? AgeDecryptionKeys.NONE : AgeDecryptionKeys.read(file.get());
         return keys.passphraseFile().isEmpty()
                 ? identities
                 : identities.withPassphrase(readPassphrase(keys.passphraseFile().get()));
-    }
-
-    private static Optional<Path> findDefaultIdentityFile() {
-        return Optional.ofNullable(System.getenv("RUNBOOK_AGE_IDENTITY"))
-                .filter(file -> !file.isEmpty())
-                .map(Path::of);
     }
 
     private static SensitiveString readPassphrase(Path file) throws BackupException {

@@ -1,9 +1,9 @@
 package dev.runbook.cli.runs;
 
-import dev.runbook.api.step.Durations;
 import dev.runbook.cli.apply.DecryptedFileCleaner;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.InventoryOverrideOptions;
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.options.RunManagementOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
@@ -95,8 +95,6 @@ final class CleanRunsCommand implements Callable<Integer> {
         if (olderThan == null) {
             return Optional.empty();
         }
-        return Optional.of(Durations.parse(olderThan)
-                .orElseThrow(() -> new UsageException(
-                        "--older-than " + olderThan + " is not a valid duration; use a value such as 30d or 12h")));
+        return Optional.of(OptionValues.parseDuration("--older-than", olderThan, "30d or 12h"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.terminal;
 
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.reports.github.GithubAnnotationFormatter;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -15,18 +16,14 @@ import java.util.Optional;
 record CiEnvironment(Path root, Optional<GithubAnnotationFormatter> annotations, Optional<Path> stepSummary) {
     static CiEnvironment fromEnvironment() {
         var workingDirectory = Path.of("").toAbsolutePath();
-        var root = readEnvironmentVariable("GITHUB_WORKSPACE")
-                .or(() -> readEnvironmentVariable("CI_PROJECT_DIR"))
+        var root = OptionValues.readVariable("GITHUB_WORKSPACE")
+                .or(() -> OptionValues.readVariable("CI_PROJECT_DIR"))
                 .map(directory -> workingDirectory.resolve(directory).normalize())
                 .orElse(workingDirectory);
-        boolean github = readEnvironmentVariable("GITHUB_ACTIONS").isPresent();
+        boolean github = OptionValues.readVariable("GITHUB_ACTIONS").isPresent();
         return new CiEnvironment(
                 root,
                 github ? Optional.of(new GithubAnnotationFormatter(root, workingDirectory)) : Optional.empty(),
-                github ? readEnvironmentVariable("GITHUB_STEP_SUMMARY").map(Path::of) : Optional.empty());
-    }
-
-    private static Optional<String> readEnvironmentVariable(String name) {
-        return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
+                github ? OptionValues.readVariable("GITHUB_STEP_SUMMARY").map(Path::of) : Optional.empty());
     }
 }

@@ -2,6 +2,7 @@ package dev.runbook.cli.terminal;
 
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.step.Catalog;
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.runner.PluginLoader;
 import dev.runbook.runner.UsageException;
 import java.io.FileDescriptor;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -104,13 +104,14 @@ public final class ExternalPlugins {
     }
 
     private static List<Path> listPluginDirectory() throws UsageException {
-        var configured = readPath("RUNBOOK_PLUGINS");
+        var configured = OptionValues.readVariable("RUNBOOK_PLUGINS").map(Path::of);
         if (configured.isPresent() && !(configured.get().isAbsolute() && Files.isDirectory(configured.get()))) {
             throw new UsageException("RUNBOOK_PLUGINS is not the absolute path of a directory: " + configured.get()
                     + "; correct or unset the variable");
         }
         // The XDG Base Directory Specification says to ignore a relative path.
-        var directory = configured.orElseGet(() -> readPath("XDG_DATA_HOME")
+        var directory = configured.orElseGet(() -> OptionValues.readVariable("XDG_DATA_HOME")
+                .map(Path::of)
                 .filter(Path::isAbsolute)
                 .orElse(Path.of(System.getProperty("user.home"), ".local", "share"))
                 .resolve("runbook/plugins"));
@@ -131,11 +132,5 @@ public final class ExternalPlugins {
             throw new UsageException(
                     "cannot read the plugin directory " + directory + " (" + e + "); check its permissions");
         }
-    }
-
-    private static Optional<Path> readPath(String variable) {
-        return Optional.ofNullable(System.getenv(variable))
-                .filter(value -> !value.isEmpty())
-                .map(Path::of);
     }
 }

@@ -1,8 +1,8 @@
 package dev.runbook.cli.terminal;
 
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.runner.RunStore;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /** Locates the directory in which the CLI stores the journals and files of its runs. */
 public final class StateDirectory {
@@ -29,15 +29,11 @@ public final class StateDirectory {
 
     private static Path resolve(String variable, String xdgVariable, String directoryInHome) {
         var home = Path.of(System.getProperty("user.home"));
-        return readPathFromEnvironment(variable)
-                .orElseGet(() -> readPathFromEnvironment(xdgVariable)
+        return OptionValues.readVariable(variable)
+                .map(Path::of)
+                .orElseGet(() -> OptionValues.readVariable(xdgVariable)
+                        .map(Path::of)
                         .orElse(home.resolve(directoryInHome))
                         .resolve("runbook"));
-    }
-
-    private static Optional<Path> readPathFromEnvironment(String name) {
-        return Optional.ofNullable(System.getenv(name))
-                .filter(text -> !text.isEmpty())
-                .map(Path::of);
     }
 }
