@@ -52,9 +52,7 @@ public record DowntimeEstimate(Optional<EstimatedApiDowntime> forecast) {
     void show(Terminal terminal) {
         forecast.ifPresent(predicted -> {
             terminal.emitJson(OutageJsonOutput.of(predicted));
-            if (!terminal.isJsonEnabled()) {
-                terminal.println(ApiDowntimeFormatter.format(predicted));
-            }
+            terminal.printText(ApiDowntimeFormatter.format(predicted));
         });
     }
 

@@ -61,9 +61,7 @@ final class RestoreImpactPreview {
      * Prints the remaining post-restore tasks, if the snapshot was compared with the live cluster before the restore.
      */
     void printFollowUpTasks(Terminal terminal) {
-        if (!terminal.isJsonEnabled()) {
-            terminal.printLines(SnapshotDiffPrinter.renderSideEffects(consequences));
-        }
+        terminal.printText(SnapshotDiffPrinter.renderSideEffects(consequences));
     }
 
     /**
@@ -84,9 +82,7 @@ final class RestoreImpactPreview {
         try (var _ = ProgressTicker.startForSnapshotComparison(terminal, readProgress)) {
             lines = pendingComparison.get();
         }
-        if (!terminal.isJsonEnabled()) {
-            terminal.printLines(details ? lines : overview.orElse(lines));
-        }
+        terminal.printText(details ? lines : overview.orElse(lines));
     }
 
     /** Returns the full description of the restore's impact, for HTML reports and saved plans. */

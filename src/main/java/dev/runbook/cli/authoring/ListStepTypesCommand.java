@@ -28,9 +28,7 @@ public final class ListStepTypesCommand implements Callable<Integer> {
         if (type.isEmpty()) {
             for (StepType<?> stepType : Catalog.installed().types()) {
                 terminal.emitJson(JsonOutputMapper.of(stepType));
-                if (!terminal.isJsonEnabled()) {
-                    terminal.println("%-16s %s".formatted(stepType.name(), stepType.summary()));
-                }
+                terminal.printText("%-16s %s".formatted(stepType.name(), stepType.summary()));
             }
             return ExitCode.DONE.number();
         }
@@ -39,9 +37,7 @@ public final class ListStepTypesCommand implements Callable<Integer> {
                 .orElseThrow(() -> new UsageException(
                         "unknown step type \"" + type + "\"; run `runbook steps` to list the step types"));
         terminal.emitJson(JsonOutputMapper.of(stepType));
-        if (!terminal.isJsonEnabled()) {
-            terminal.printLines(StepDocGenerator.render(stepType));
-        }
+        terminal.printText(StepDocGenerator.render(stepType));
         return ExitCode.DONE.number();
     }
 }

@@ -137,9 +137,7 @@ public final class ValidateCommand implements Callable<Integer> {
         if (name.equals(ALL_RULES)) {
             for (var rule : new Linter(Catalog.installed()).listRules()) {
                 terminal.emitJson(JsonOutputMapper.of(rule));
-                if (!terminal.isJsonEnabled()) {
-                    terminal.println(LintRuleDocGenerator.renderListEntry(rule));
-                }
+                terminal.printText(LintRuleDocGenerator.renderListEntry(rule));
             }
             return;
         }
@@ -148,8 +146,6 @@ public final class ValidateCommand implements Callable<Integer> {
                 .orElseThrow(() ->
                         new UsageException("unknown lint rule \"" + name + "\"; " + linter.suggestRuleName(name)));
         terminal.emitJson(JsonOutputMapper.of(rule));
-        if (!terminal.isJsonEnabled()) {
-            terminal.printLines(LintRuleDocGenerator.render(rule));
-        }
+        terminal.printText(LintRuleDocGenerator.render(rule));
     }
 }

@@ -31,9 +31,7 @@ record BackupDetailsPrinter(BackupAccessOptions access) {
                         BackupFormatter.describeCheckLevel(check.kind()),
                         check.at() + (check.passed() ? ": " : ": FAILED: ") + check.result()));
             }
-            if (!terminal.isJsonEnabled()) {
-                terminal.printLines(DisplayFormatter.alignColumns(rows));
-            }
+            terminal.printText(DisplayFormatter.alignColumns(rows));
         }
     }
 

@@ -29,9 +29,7 @@ record HostFileCheck(BackupAccessOptions access) {
         for (var finding : findings) {
             terminal.emitJson(
                     new BackupJsonOutput.BackupFinding(stem, finding.host(), finding.state(), finding.message()));
-            if (!terminal.isJsonEnabled()) {
-                terminal.println(finding.formatLine());
-            }
+            terminal.printText(finding.formatLine());
         }
         boolean missing = findings.stream()
                 .anyMatch(finding -> finding.state() == BackupCompletenessFinding.FindingSeverity.MISSING);

@@ -92,8 +92,8 @@ final class StatusCommand implements Callable<Integer> {
         if (catalog.clusters().isEmpty()) {
             terminal.printNote("no backups found in " + catalog.url());
             limit.ifPresent(_ -> staleClusters.add("any cluster"));
-        } else if (!terminal.isJsonEnabled()) {
-            terminal.printLines(DisplayFormatter.alignColumns(rows));
+        } else {
+            terminal.printText(DisplayFormatter.alignColumns(rows));
         }
         if (metrics != null) {
             AtomicFile.writePublic(

@@ -23,12 +23,9 @@ public final class ListRunbooksCommand implements Callable<Integer> {
     public Integer call() throws UsageException {
         var terminal = Terminal.forCurrentProcess(output);
         var entries = RunbookCatalog.read(ShippedFileLocator.runbookDirectory()).entries();
-        if (terminal.isJsonEnabled()) {
-            entries.forEach(entry -> terminal.emitJson(
-                    new CliJsonOutput.RunbookListed(entry.name(), entry.situation(), entry.useWhen())));
-        } else {
-            terminal.printLines(renderRunbookList(entries, terminal.style()));
-        }
+        entries.forEach(entry ->
+                terminal.emitJson(new CliJsonOutput.RunbookListed(entry.name(), entry.situation(), entry.useWhen())));
+        terminal.printText(renderRunbookList(entries, terminal.style()));
         return ExitCode.DONE.number();
     }
 

@@ -52,11 +52,8 @@ public final class ShowRunbookCommand implements Callable<Integer> {
                         .find(argument.toString())
                         .map(RunbookCatalog.Entry::useWhen);
         var page = new RunbookHelpPage(argument.toString(), file, outline.get(), readHeaderComment(file), useWhen);
-        if (terminal.isJsonEnabled()) {
-            terminal.emitJson(page.toJson());
-        } else {
-            terminal.printLines(page.render(terminal.style()));
-        }
+        terminal.emitJson(page.toJson());
+        terminal.printText(page.render(terminal.style()));
         return ExitCode.DONE.number();
     }
 

@@ -29,9 +29,7 @@ record BackupChangePrinter(Terminal terminal, List<String> options) {
                             change.source().location(),
                             change.diff()),
                     HistoryPrinter.escape(backup.name() + "  " + RegistryKey.of(change.key()) + " " + kind));
-            if (!terminal.isJsonEnabled()) {
-                change.diff().forEach(line -> terminal.println("    " + HistoryPrinter.escape(line)));
-            }
+            change.diff().forEach(line -> terminal.printText("    " + HistoryPrinter.escape(line)));
         }
         if (changes.isEmpty()) {
             terminal.printNote("No backup contains a matching object. Leases and Events are shown only with --all.");

@@ -97,9 +97,7 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         var terminal = reporting.terminal();
         reporting.recordSimulationResults(proof);
         JsonOutputMapper.of(options.runbook().toString(), proof, elapsed).forEach(terminal::emitJson);
-        if (!terminal.isJsonEnabled()) {
-            terminal.printLines(new SimulationResultFormatter(terminal.style()).render(proof));
-        }
+        terminal.printText(new SimulationResultFormatter(terminal.style()).render(proof));
         terminal.printNote(Durations.describeInSeconds(elapsed));
     }
 

@@ -86,10 +86,8 @@ abstract sealed class AbstractRunListCommand implements Callable<Integer>
             boolean abandoned = store.isAbandoned(run);
             var line = RunJsonOutputMapper.of(run, events);
             terminal.emitJson(abandoned ? line.withStatus(JsonOutputEnums.RunStatus.ABANDONED) : line);
-            if (!terminal.isJsonEnabled()) {
-                terminal.println(RunHistoryFormatter.renderSummary(
-                        run, abandoned ? "abandoned" : RunHistoryFormatter.describeStatus(events), events));
-            }
+            terminal.printText(RunHistoryFormatter.renderSummary(
+                    run, abandoned ? "abandoned" : RunHistoryFormatter.describeStatus(events), events));
             var holder = RunLock.findLockHolder(store, run);
             if (holder.isPresent() && !terminal.isJsonEnabled()) {
                 terminal.println("  the run is being executed by " + holder.get() + ", "

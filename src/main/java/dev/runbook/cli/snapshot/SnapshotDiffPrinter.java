@@ -116,24 +116,18 @@ public final class SnapshotDiffPrinter implements Consumer<KeyChange> {
      * @return whether the restore would cause a loss listed in {@code --fail-if-lost}
      */
     boolean showTotals(Predicate<String> isMirror) throws InvalidSnapshotException {
-        if (terminal.isJsonEnabled()) {
-            counts.byResource()
-                    .forEach((group, effects) -> terminal.emitJson(new SnapshotDiffJsonOutput.DiffSummary(
-                            group.resource(),
-                            group.namespace(),
-                            effects.getOrDefault(ChangeType.DELETED, 0L),
-                            effects.getOrDefault(ChangeType.RESTORED, 0L),
-                            effects.getOrDefault(ChangeType.REVERTED, 0L))));
-        } else {
-            terminal.printLines(renderLines(counts));
-        }
+        counts.byResource()
+                .forEach((group, effects) -> terminal.emitJson(new SnapshotDiffJsonOutput.DiffSummary(
+                        group.resource(),
+                        group.namespace(),
+                        effects.getOrDefault(ChangeType.DELETED, 0L),
+                        effects.getOrDefault(ChangeType.RESTORED, 0L),
+                        effects.getOrDefault(ChangeType.REVERTED, 0L))));
+        terminal.printText(renderLines(counts));
         var consequences = sideEffects.collectSideEffects(isMirror);
-        if (terminal.isJsonEnabled()) {
-            consequences.forEach((consequence, names) -> terminal.emitJson(
-                    new SnapshotDiffJsonOutput.DiffConsequence(consequence.code(), names, consequence.advice())));
-        } else {
-            terminal.printLines(renderSideEffects(consequences));
-        }
+        consequences.forEach((consequence, names) -> terminal.emitJson(
+                new SnapshotDiffJsonOutput.DiffConsequence(consequence.code(), names, consequence.advice())));
+        terminal.printText(renderSideEffects(consequences));
         lost.byResource()
                 .forEach((group, effects) -> terminal.printNote("runbook: a restore would delete "
                         + effects.getOrDefault(ChangeType.DELETED, 0L) + " " + group.resource()

@@ -66,9 +66,7 @@ final class StatusCommand implements Callable<Integer> {
             SnapshotSummary summary = skipHashCheck ? opened.summarizeWithoutChecksum() : opened.summarize();
             Optional<ExpectedHashKv> hash = at == null ? Optional.empty() : Optional.of(opened.computeHashKv(at));
             terminal.emitJson(toJsonLine(summary, hash));
-            if (!terminal.isJsonEnabled()) {
-                terminal.printLines(renderLines(summary, hash));
-            }
+            terminal.printText(renderLines(summary, hash));
             if (summary.storage().trailer() instanceof SnapshotChecksumResult.Mismatch) {
                 terminal.printNote("runbook: " + file
                         + " has a SHA-256 checksum mismatch; the file was modified after it was saved, and"

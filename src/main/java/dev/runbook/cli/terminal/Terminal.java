@@ -219,6 +219,18 @@ public final class Terminal {
         }
     }
 
+    /** Prints lines of a result that {@link #emitJson} reports in JSON mode. Does nothing in that mode. */
+    public void printText(List<String> lines) {
+        if (!json) {
+            printLines(lines);
+        }
+    }
+
+    /** Prints one line of a result, like {@link #printText(List)}. */
+    public void printText(String line) {
+        printText(List.of(line));
+    }
+
     /** Prints a JSON line if JSON output is enabled. */
     public void emitJson(JsonOutputRecord line) {
         if (json) {
