@@ -6,6 +6,7 @@ import dev.runbook.reporting.downtime.ApiDowntimeFormatter;
 import dev.runbook.reporting.downtime.EstimatedApiDowntime;
 import dev.runbook.reporting.downtime.MeasuredApiDowntime;
 import dev.runbook.reporting.json.OutageJsonOutput;
+import dev.runbook.reports.RunHistory;
 import dev.runbook.runner.RunIdentityGenerator;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;
@@ -35,14 +36,9 @@ public record DowntimeEstimate(Optional<EstimatedApiDowntime> forecast) {
 
     /** Estimates the API downtime of a recorded run from the runs that preceded it. */
     public static DowntimeEstimate of(List<RunEvent> events, RunStore store) {
-        var run = events.stream()
-                .filter(RunEvent.RunBegan.class::isInstance)
-                .map(event -> ((RunEvent.RunBegan) event).run())
-                .findFirst();
-        return new DowntimeEstimate(events.stream()
-                .filter(RunEvent.RunPlanned.class::isInstance)
-                .map(event -> ((RunEvent.RunPlanned) event).plan())
-                .findFirst()
+        var run = RunHistory.findFirst(events, RunEvent.RunBegan.class).map(RunEvent.RunBegan::run);
+        return new DowntimeEstimate(RunHistory.findFirst(events, RunEvent.RunPlanned.class)
+                .map(RunEvent.RunPlanned::plan)
                 .flatMap(plan -> EstimatedApiDowntime.of(plan, Optional.empty())
                         .flatMap(_ -> EstimatedApiDowntime.of(
                                 plan, run.flatMap(id -> findPreviousMeasurement(id, collectHosts(events), store))))));

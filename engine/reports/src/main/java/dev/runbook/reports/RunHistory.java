@@ -196,4 +196,9 @@ public final class RunHistory {
             }
         }
     }
+
+    /** Returns the first event of a type. */
+    public static <E extends RunEvent> Optional<E> findFirst(List<RunEvent> events, Class<E> type) {
+        return events.stream().filter(type::isInstance).map(type::cast).findFirst();
+    }
 }

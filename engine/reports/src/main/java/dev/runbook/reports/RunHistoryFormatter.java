@@ -30,10 +30,7 @@ public record RunHistoryFormatter(OutputStyle style) {
     }
 
     public static Optional<RunEvent.RunBegan> findRunStartEvent(List<RunEvent> events) {
-        return events.stream()
-                .filter(RunEvent.RunBegan.class::isInstance)
-                .map(RunEvent.RunBegan.class::cast)
-                .findFirst();
+        return RunHistory.findFirst(events, RunEvent.RunBegan.class);
     }
 
     /** Returns the final status of the run in one or two words. */
@@ -45,10 +42,7 @@ public record RunHistoryFormatter(OutputStyle style) {
 
     /** Returns the last exit state in a run's journal, or empty if none was recorded. */
     public static Optional<RunEvent.ExitState> findFinalRunState(List<RunEvent> events) {
-        return events.reversed().stream()
-                .filter(RunEvent.RunEnded.class::isInstance)
-                .map(event -> ((RunEvent.RunEnded) event).ending())
-                .findFirst();
+        return RunHistory.findFirst(events.reversed(), RunEvent.RunEnded.class).map(RunEvent.RunEnded::ending);
     }
 
     /** Formats the full history of a run, grouped by step and host. */

@@ -36,11 +36,8 @@ public final class RunStatusFormatter {
     }
 
     private static String describeRollbackStep(List<RunEvent> events) {
-        return events.reversed().stream()
-                .filter(RunEvent.StepUndoBegan.class::isInstance)
-                .findFirst()
-                .map(event -> ", at step " + (((RunEvent.StepUndoBegan) event).step() + 1) + " on "
-                        + String.join(", ", ((RunEvent.StepUndoBegan) event).hosts()))
+        return RunHistory.findFirst(events.reversed(), RunEvent.StepUndoBegan.class)
+                .map(event -> ", at step " + (event.step() + 1) + " on " + String.join(", ", event.hosts()))
                 .orElse("");
     }
 

@@ -50,10 +50,7 @@ record RunReportData(
 
     /** Returns the first journal event that started a rollback. A resumed rollback has several such events. */
     Optional<RunEvent.RollbackBegan> rollback() {
-        return events.stream()
-                .filter(RunEvent.RollbackBegan.class::isInstance)
-                .map(RunEvent.RollbackBegan.class::cast)
-                .findFirst();
+        return RunHistory.findFirst(events, RunEvent.RollbackBegan.class);
     }
 
     Optional<RunEvent.StopCause> cause() {

@@ -43,10 +43,7 @@ public final class RunReportPage {
      */
     public static String render(
             List<RunEvent> events, Optional<? extends DowntimeForecast> forecast, Optional<RunOutcome> outcome) {
-        var began = events.stream()
-                .filter(RunEvent.RunBegan.class::isInstance)
-                .map(RunEvent.RunBegan.class::cast)
-                .findFirst()
+        var began = RunHistory.findFirst(events, RunEvent.RunBegan.class)
                 .orElseThrow(
                         () -> new IllegalArgumentException("the journal events do not include the start of the run"));
         var history = RunHistory.of(events);
@@ -54,11 +51,8 @@ public final class RunReportPage {
         var outage = DowntimeTracker.replay(events);
         var predicted = forecast.isPresent()
                 ? forecast
-                : events.stream()
-                        .filter(RunEvent.RunPlanned.class::isInstance)
-                        .findFirst()
-                        .flatMap(event ->
-                                outage.flatMap(tracker -> tracker.estimate(((RunEvent.RunPlanned) event).plan())));
+                : RunHistory.findFirst(events, RunEvent.RunPlanned.class)
+                        .flatMap(event -> outage.flatMap(tracker -> tracker.estimate(event.plan())));
         var data = new RunReportData(
                 began, List.copyOf(events), history, downtime, predicted.filter(_ -> downtime.isPresent()), outcome);
         var verdict = ReportSummary.of(data);
