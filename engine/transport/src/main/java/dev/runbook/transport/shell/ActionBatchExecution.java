@@ -163,9 +163,7 @@ final class ActionBatchExecution {
 
     private void reboot(int index, RebootHost reboot)
             throws ShellDisconnectedException, PreviousBatchStillRunningException {
-        script.append(calls.get(index));
-        sendBufferedScript();
-        var outcome = awaitScriptResult(index);
+        var outcome = sendAndAwait(index, calls.get(index));
         rebooting = outcome.status() == 0 && outcome.findMarker("rebooting").isPresent();
         if (!rebooting) {
             recordResult(ActionResultParser.parseActionResult(reboot, outcome, watch));
@@ -191,10 +189,9 @@ final class ActionBatchExecution {
     private ActionResult executeWithRetries(int index, RunCommandAction command, CommandOptions.RetryPolicy policy)
             throws ShellDisconnectedException, PreviousBatchStillRunningException {
         for (int attempt = 1; ; attempt++) {
-            script.append(calls.get(index));
-            sendBufferedScript();
             var result = failAttemptIfRetryConditionIsUnmet(
-                    ActionResultParser.parseActionResult(command, awaitScriptResult(index), watch), policy);
+                    ActionResultParser.parseActionResult(command, sendAndAwait(index, calls.get(index)), watch),
+                    policy);
             if (!(result instanceof ActionResult.FailedResult(var failure, var took))) {
                 return result;
             }
@@ -227,9 +224,7 @@ final class ActionBatchExecution {
 
     private ActionResult uploadFile(int index, TransferAction.SendFile send)
             throws ShellDisconnectedException, PreviousBatchStillRunningException {
-        script.append(calls.get(index));
-        sendBufferedScript();
-        var begun = awaitScriptResult(index);
+        var begun = sendAndAwait(index, calls.get(index));
         if (begun.status() != 0 || begun.findMarker("already").isPresent()) {
             return ActionResultParser.parseActionResult(send, begun, watch);
         }
@@ -247,18 +242,15 @@ final class ActionBatchExecution {
         if (failure.isPresent()) {
             return ActionResultParser.createFailedResult(failure.get(), watch);
         }
-        script.append(BatchScriptRenderer.renderAction(
-                batch, index, ActionScriptRenderer.renderUploadCompletionCommand(send), true));
-        sendBufferedScript();
-        return ActionResultParser.parseActionResult(send, awaitScriptResult(index), watch);
+        var completion = BatchScriptRenderer.renderAction(
+                batch, index, ActionScriptRenderer.renderUploadCompletionCommand(send), true);
+        return ActionResultParser.parseActionResult(send, sendAndAwait(index, completion), watch);
     }
 
     private ActionResult editFile(int index, PathAction change, PathAction.Edit edit)
             throws ShellDisconnectedException, PreviousBatchStillRunningException {
         for (int attempt = 1; ; attempt++) {
-            script.append(calls.get(index));
-            sendBufferedScript();
-            var read = awaitScriptResult(index);
+            var read = sendAndAwait(index, calls.get(index));
             // These are failures rather than refusals, because an attempt whose result was lost may have changed the
             // file.
             if (read.status() != 0) {
@@ -292,9 +284,7 @@ final class ActionBatchExecution {
 
     private ActionResult relayFile(int index, TransferAction.RelayFile relay)
             throws ShellDisconnectedException, PreviousBatchStillRunningException {
-        script.append(calls.get(index));
-        sendBufferedScript();
-        var begun = awaitScriptResult(index);
+        var begun = sendAndAwait(index, calls.get(index));
         if (begun.status() != 0) {
             return ActionResultParser.parseActionResult(relay, begun, watch);
         }
@@ -316,9 +306,7 @@ final class ActionBatchExecution {
 
     private ActionResult downloadFile(int index, TransferAction.FetchFile fetch)
             throws ShellDisconnectedException, PreviousBatchStillRunningException {
-        script.append(calls.get(index));
-        sendBufferedScript();
-        var measured = awaitScriptResult(index);
+        var measured = sendAndAwait(index, calls.get(index));
         if (measured.status() != 0) {
             return ActionResultParser.parseActionResult(fetch, measured, watch);
         }
@@ -470,6 +458,13 @@ final class ActionBatchExecution {
     private ScriptResult awaitScriptResult(int index) throws ShellDisconnectedException {
         return shell.awaitResult(
                 index, Deadline.after(batch.actions().get(index).deadline().plus(grace)));
+    }
+
+    private ScriptResult sendAndAwait(int index, String call)
+            throws ShellDisconnectedException, PreviousBatchStillRunningException {
+        script.append(call);
+        sendBufferedScript();
+        return awaitScriptResult(index);
     }
 
     /** Sends the buffered script to the host. The first call also waits until no earlier batch is running there. */

@@ -74,11 +74,10 @@ record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics) imple
 
     @Override
     public void probeWrite() throws MemberUnreachableException {
-        try {
+        executeRequest(() -> {
             reader.checkClusterAcceptsWrites();
-        } catch (EtcdClientException e) {
-            throw toMemberUnreachableException(e);
-        }
+            return true;
+        });
     }
 
     @Override

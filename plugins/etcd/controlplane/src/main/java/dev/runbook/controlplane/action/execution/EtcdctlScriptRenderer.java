@@ -17,24 +17,18 @@ final class EtcdctlScriptRenderer {
     private EtcdctlScriptRenderer() {}
 
     static List<String> render(MembershipAction action, String container) {
-        return switch (action) {
+        var call = switch (action) {
             case MembershipAction.AddLearner add ->
-                buildShellFunctionCall("rb_add_learner", add, container, add.name(), String.join(",", add.peerUrls()));
+                List.of("rb_add_learner", add.name(), String.join(",", add.peerUrls()));
             case MembershipAction.PromoteLearner promote ->
-                buildShellFunctionCall("rb_promote_learner", promote, container, String.join(",", promote.peerUrls()));
+                List.of("rb_promote_learner", String.join(",", promote.peerUrls()));
             case MembershipAction.RemoveAddedMember remove ->
-                buildShellFunctionCall(
-                        "rb_remove_member", remove, container, remove.peerUrls().getFirst());
-            case MembershipAction.RemoveMember remove ->
-                buildShellFunctionCall("rb_remove_member", remove, container, remove.id());
+                List.of("rb_remove_member", remove.peerUrls().getFirst());
+            case MembershipAction.RemoveMember remove -> List.of("rb_remove_member", remove.id());
             case MembershipAction.MoveLeader move ->
-                buildShellFunctionCall(
-                        "rb_move_leader",
-                        move,
-                        container,
-                        Long.toUnsignedString(Long.parseUnsignedLong(move.from(), 16)),
-                        move.to());
+                List.of("rb_move_leader", Long.toUnsignedString(Long.parseUnsignedLong(move.from(), 16)), move.to());
         };
+        return buildShellFunctionCall(call, action.clusterAccess(), action.deadline(), container);
     }
 
     static List<String> render(MaintenanceAction action, String container) {
@@ -53,27 +47,16 @@ final class EtcdctlScriptRenderer {
             case MaintenanceAction.CheckWriteLatency write ->
                 List.of("rb_check_write_latency", Long.toString(write.within().toMillis()));
         };
-        return buildShellFunctionCall(
-                call.getFirst(), action.clusterAccess(), action.deadline(), container, call.subList(1, call.size()));
+        return buildShellFunctionCall(call, action.clusterAccess(), action.deadline(), container);
     }
 
     private static List<String> buildShellFunctionCall(
-            String function, MembershipAction action, String container, String... arguments) {
-        return buildShellFunctionCall(
-                function, action.clusterAccess(), action.deadline(), container, List.of(arguments));
-    }
-
-    private static List<String> buildShellFunctionCall(
-            String function,
-            MembershipAction.EtcdctlConnection through,
-            Duration deadline,
-            String container,
-            List<String> arguments) {
+            List<String> call, MembershipAction.EtcdctlConnection through, Duration deadline, String container) {
         var words = new ArrayList<>(List.of(
-                function,
+                call.getFirst(),
                 EtcdToolScriptRenderer.runsInContainer(through.etcdctl()) ? container : "",
                 formatSeconds(deadline)));
-        words.addAll(arguments);
+        words.addAll(call.subList(1, call.size()));
         var tls = through.members().getFirst().tls();
         words.addAll(EtcdToolScriptRenderer.buildCommandPrefix(
                 through.etcdctl(),

@@ -6,6 +6,7 @@ import dev.runbook.api.model.CountFormatter;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberComparison;
+import dev.runbook.controlplane.client.MemberConnector;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.model.EtcdAlarms;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
@@ -21,11 +22,6 @@ import java.util.TreeMap;
 
 /** Implements the etcd member probes for both real and simulated hosts. A failed probe describes the observed state. */
 public record MemberProbes(MemberConnector members) {
-    /** Opens connections from one host to etcd members. */
-    @FunctionalInterface
-    public interface MemberConnector {
-        EtcdMemberClient open(EtcdConnectionConfig access) throws NodeUnreachableException, MemberUnreachableException;
-    }
 
     /** Checks that a member has the expected identity and state, and describes any mismatch. */
     public ProbeResult checkMemberState(EtcdConnectionConfig access, ExpectedMemberState expected)

@@ -3,6 +3,7 @@ package dev.runbook.controlplane.action.execution;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
+import dev.runbook.controlplane.client.MemberConnector;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.etcd.metrics.EtcdMetric;
 import dev.runbook.etcd.metrics.PrometheusMetrics;
@@ -17,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Compares the metrics of an etcd member with configured thresholds. */
-record MetricThresholdCheck(MemberProbes.MemberConnector members) {
+record MetricThresholdCheck(MemberConnector members) {
 
     private record CompiledThreshold(ControlPlaneProbe.MetricThreshold limit, JinjaCondition condition) {
         static CompiledThreshold of(ControlPlaneProbe.MetricThreshold limit) {
