@@ -104,7 +104,11 @@ public sealed interface Effect {
      * @param storesResult whether later steps can read the output of the program
      * @param hidesOutput whether that output stays out of journals and reports
      */
-    record RunsCommand(boolean isRepeatable, boolean storesResult, boolean hidesOutput) implements Effect {}
+    record RunsCommand(boolean isRepeatable, boolean storesResult, boolean hidesOutput) implements Effect {
+        public RunsCommand(boolean isRepeatable, boolean storesResult) {
+            this(isRepeatable, storesResult, false);
+        }
+    }
 
     /** Reads the results of earlier commands, so all hosts must have finished the earlier steps. */
     record ReadsCommandResults() implements Effect {}
