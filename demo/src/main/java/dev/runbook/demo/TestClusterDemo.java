@@ -5,7 +5,7 @@ import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.demo.ContainerDemo;
 import dev.runbook.cli.demo.DemoCommand;
 import dev.runbook.cli.history.HistoryPrinter;
-import dev.runbook.cli.history.UndoCommand;
+import dev.runbook.cli.history.UndoChangeCommand;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -159,7 +159,7 @@ public final class TestClusterDemo implements ContainerDemo {
         terminal.println("$ runbook history undo " + range + " -i INVENTORY --yes");
         var arguments = new ArrayList<>(List.of(range, "-i", fleet.inventory().toString(), "--yes"));
         arguments.addAll(connections.toArguments());
-        boolean isUndone = new CommandLine(new UndoCommand()).execute(arguments.toArray(String[]::new)) == 0
+        boolean isUndone = new CommandLine(new UndoChangeCommand()).execute(arguments.toArray(String[]::new)) == 0
                 && scenario.readContent(terminal, fleet).equals(before);
         terminal.println("");
         return isUndone;

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 /** The {@code runbook history} command. */
 @Command(
         name = "history",
-        subcommands = UndoCommand.class,
+        subcommands = UndoChangeCommand.class,
         description =
                 "Shows the recent changes in a cluster, newest first, and prints the commands that undo one of them."
                         + " With -i, reads the write-ahead logs of the etcd members. With only --from, compares each backup"

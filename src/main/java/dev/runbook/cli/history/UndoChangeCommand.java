@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "Reverses the changes in a row of `runbook history`, without downtime and without a backup.",
             "Recreates deleted objects and sets changed fields back. Later changes stay. Shows a plan and asks for confirmation."
         })
-public final class UndoCommand implements Callable<Integer> {
+public final class UndoChangeCommand implements Callable<Integer> {
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,18})(?:-([0-9]{1,18}))?");
 
     @Parameters(
