@@ -2,6 +2,7 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.api.action.Effect;
 import dev.runbook.cli.terminal.TemporaryDirectory;
+import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.runner.RunIdentityGenerator;
 import dev.runbook.runner.RunLock;
 import dev.runbook.runner.RunStore;
@@ -12,7 +13,6 @@ import dev.runbook.runtime.journal.RunState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,20 +31,12 @@ import java.util.stream.Stream;
  * them to a host. All other files are removed when the process exits, or by the next process if the first process was
  * killed.
  */
-public final class DecryptedFileCleaner {
+public record DecryptedFileCleaner(RunStore store, Clock clock) {
     /** How long decrypted files are kept for a saved plan that has not been applied. */
     private static final Duration SAVED_PLAN_LIFETIME = Duration.ofHours(24);
 
     private static final String SAVED_PLAN_MARKER = "saved-plan";
     private static final String RUN_PREFIX = "run-";
-
-    private final RunStore store;
-    private final Clock clock;
-
-    public DecryptedFileCleaner(RunStore store, Clock clock) {
-        this.store = store;
-        this.clock = clock;
-    }
 
     /**
      * Returns the directory for the decrypted files that a run uploads. The directory is created on the first write.
@@ -68,9 +60,7 @@ public final class DecryptedFileCleaner {
         // Skip recording the temporary directory if the state directory is read-only, as in some containers. No later
         // process would clean up the temporary directory in that case.
         if (isWritable(store.tempDirectoryLinksPath())) {
-            Files.createDirectories(
-                    store.tempDirectoryLinksPath(),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(store.tempDirectoryLinksPath(), OwnerOnly.DIRECTORY);
             Files.createSymbolicLink(link, path);
         }
         return scratch;

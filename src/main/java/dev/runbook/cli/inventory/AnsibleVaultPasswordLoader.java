@@ -2,6 +2,7 @@ package dev.runbook.cli.inventory;
 
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.inventory.vault.AnsibleVaultPasswordProvider;
 import java.io.IOException;
@@ -20,18 +21,17 @@ public record AnsibleVaultPasswordLoader(ConnectionOptions options) implements A
     @Override
     public List<SensitiveString> find(Optional<Path> configured) throws PasswordUnavailableException {
         var passwords = new ArrayList<SensitiveString>();
-        if (options.askVaultPassword()) {
+        if (options.askVaultPassword) {
             var console = Terminal.findConsole()
                     .orElseThrow(() -> new PasswordUnavailableException(
                             "--ask-vault-pass requires a terminal; use --vault-password-file FILE instead"));
             options.promptForPassword("Vault password: ", console).ifPresent(passwords::add);
         }
-        for (var file : options.vaultPasswordFiles()) {
+        for (var file : options.vaultPasswordFiles) {
             passwords.add(read(file));
         }
         if (passwords.isEmpty()) {
-            var defaultFile = Optional.ofNullable(System.getenv("ANSIBLE_VAULT_PASSWORD_FILE"))
-                    .filter(value -> !value.isEmpty())
+            var defaultFile = OptionValues.readVariable("ANSIBLE_VAULT_PASSWORD_FILE")
                     .map(Path::of)
                     .or(() -> configured);
             if (defaultFile.isPresent()) {

@@ -3,6 +3,7 @@ package dev.runbook.cli.runs;
 import dev.runbook.cli.apply.DecryptedFileCleaner;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.InventoryOverrideOptions;
+import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.options.RunManagementOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
@@ -61,7 +62,7 @@ final class CleanRunsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.forCurrentProcess(options.outputOptions());
+        var terminal = Terminal.forCurrentProcess(options.output);
         var store = StateDirectory.openRunStore();
         var clock = Clock.systemUTC();
         var age = parseMinimumAge();
@@ -81,8 +82,7 @@ final class CleanRunsCommand implements Callable<Integer> {
         if (named.isEmpty() && !runs.isEmpty()) {
             return ExitCode.DONE.number();
         }
-        var hosts =
-                new InventoryConnectionFactory(terminal, inventory.inventories(), options.connectionOptions()).hosts();
+        var hosts = new InventoryConnectionFactory(terminal, inventory.inventories(), options.connections).hosts();
         return new CleanupWorkflow(new Engine(store, hosts.connector(), clock), terminal, options.assumeYes())
                 .clean(new CleanupPlan.Selection(named, age, skipped), hosts.request())
                 .number();
@@ -96,8 +96,6 @@ final class CleanRunsCommand implements Callable<Integer> {
         if (olderThan == null) {
             return Optional.empty();
         }
-        return Optional.of(Durations.parse(olderThan)
-                .orElseThrow(() -> new UsageException(
-                        "--older-than " + olderThan + " is not a valid duration; use a value such as 30d or 12h")));
+        return Optional.of(OptionValues.parseDuration("--older-than", olderThan, "30d or 12h"));
     }
 }

@@ -48,17 +48,8 @@ public final class Terminal {
     private volatile List<String> inventories = List.of();
     private volatile List<String> connectionArguments = List.of();
 
-    public Terminal(
-            PrintStream out,
-            PrintStream err,
-            OutputStyle style,
-            boolean json,
-            Optional<GithubAnnotationFormatter> annotations) {
-        this(out, err, style, json, annotations, Optional.empty());
-    }
-
     /** Creates a terminal. The {@code screen} parameter is empty if the output cannot be redrawn in place. */
-    Terminal(
+    public Terminal(
             PrintStream out,
             PrintStream err,
             OutputStyle style,
@@ -75,7 +66,7 @@ public final class Terminal {
 
     /** Returns this process's terminal. Color is used only on a TTY and if NO_COLOR is unset (no-color.org). */
     public static Terminal forCurrentProcess(OutputOptions options) {
-        boolean colour = !options.isColorDisabled() && isTerminal() && System.getenv("NO_COLOR") == null;
+        boolean colour = !options.noColour && isTerminal() && System.getenv("NO_COLOR") == null;
         var style = colour ? OutputStyle.COLOUR : OutputStyle.PLAIN;
         boolean redraws = isTerminal() && !options.json() && supportsCursorMovement(System.getenv("TERM"));
         var terminal = new Terminal(
@@ -226,6 +217,18 @@ public final class Terminal {
         } else {
             println(text);
         }
+    }
+
+    /** Prints lines of a result that {@link #emitJson} reports in JSON mode. Does nothing in that mode. */
+    public void printText(List<String> lines) {
+        if (!json) {
+            printLines(lines);
+        }
+    }
+
+    /** Prints one line of a result, like {@link #printText(List)}. */
+    public void printText(String line) {
+        printText(List.of(line));
     }
 
     /** Prints a JSON line if JSON output is enabled. */

@@ -435,9 +435,6 @@ public sealed interface ControlPlaneProbe extends PluginProbe {
     record LeaseRenewalProbe(
             EtcdConnectionConfig access, long since, Optional<List<String>> leaders, Optional<String> prefix)
             implements SshTunnelProbe {
-        public LeaseRenewalProbe(EtcdConnectionConfig access, long since) {
-            this(access, since, Optional.empty(), Optional.empty());
-        }
 
         @Override
         public String describe() {

@@ -15,6 +15,7 @@ import dev.runbook.simulation.SimulatedHostSpec;
 import dev.runbook.simulation.files.MemberJoinScenario;
 import dev.runbook.simulation.files.QuorumLossScenario;
 import dev.runbook.simulator.SimulatedNodeSet;
+import dev.runbook.simulator.SimulationContext;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeSet;
@@ -101,7 +102,8 @@ class MemberRunbooksTest {
 
     @Test
     void changesSimulatedMemberListLikeRealEtcd() throws Exception {
-        var node = SimulatedNodeSet.of(SampleFacts.external().toFacts()).node("etcd1");
+        var node = SimulatedNodeSet.of(SampleFacts.external().toFacts(), SimulationContext.createForDryRun())
+                .node("etcd1");
         node.acquireLock(new NodeLockRequest("r1", 1, "me@here", Instant.EPOCH));
         var live = SampleFacts.external().memberStatuses().findFirst().orElseThrow();
         var through = new EtcdctlConnection(
@@ -156,10 +158,8 @@ class MemberRunbooksTest {
             List<SimulatedHostSpec> hosts, Map<String, List<String>> groups, String version) {
         var nodes = new SimulatedClusterSpec(hosts, version).build(SampleFacts.NOW);
         var time = nodes.simulation().virtualClock();
-        return switch (ClusterFactCollector.collectFacts(new NodeSet(nodes.asNodes()), groups, time)) {
-            case ClusterFactCollector.CollectionResult.CompleteFactsResult(var facts) -> facts;
-            case ClusterFactCollector.CollectionResult.PartialFactsResult(var problems, var _) ->
-                throw new AssertionError(problems.toString());
-        };
+        var result = ClusterFactCollector.collectFacts(new NodeSet(nodes.asNodes()), groups, time);
+        assertThat(result.unreachable()).isEmpty();
+        return result.facts();
     }
 }
