@@ -1,7 +1,5 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.api.model.ByteSizeFormatter;
-import dev.runbook.api.model.CountFormatter;
 import dev.runbook.backup.catalog.BackupCatalog;
 import dev.runbook.backup.catalog.BackupContinuity;
 import dev.runbook.backup.catalog.BackupPruner;
@@ -15,7 +13,6 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.formats.text.ByteSizeFormatter;
 import dev.runbook.formats.text.CountFormatter;
-import dev.runbook.formats.text.Durations;
 import dev.runbook.reporting.json.BackupJsonOutput;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;

@@ -10,7 +10,6 @@ import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.model.KubeadmFiles;
-import dev.runbook.formats.text.Durations;
 import dev.runbook.objects.undelete.ApiClient;
 import dev.runbook.objects.undelete.Kubeconfig;
 import dev.runbook.objects.undelete.ObjectResult;

@@ -1,6 +1,6 @@
 package dev.runbook.cli.options;
 
-import dev.runbook.api.step.Durations;
+import dev.runbook.formats.text.Durations;
 import dev.runbook.runner.UsageException;
 import java.time.Duration;
 import java.util.Optional;

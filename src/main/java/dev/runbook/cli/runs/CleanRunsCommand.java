@@ -8,7 +8,6 @@ import dev.runbook.cli.options.RunManagementOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.formats.text.Durations;
 import dev.runbook.runner.CleanupPlan;
 import dev.runbook.runner.Engine;
 import dev.runbook.runner.UsageException;

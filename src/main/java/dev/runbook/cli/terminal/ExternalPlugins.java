@@ -1,9 +1,8 @@
 package dev.runbook.cli.terminal;
 
 import dev.runbook.api.model.CommandText;
-import dev.runbook.formats.catalog.Catalog;
-import dev.runbook.api.step.Catalog;
 import dev.runbook.cli.options.OptionValues;
+import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.runner.PluginLoader;
 import dev.runbook.runner.UsageException;
 import java.io.FileDescriptor;

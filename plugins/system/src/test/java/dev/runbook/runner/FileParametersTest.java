@@ -55,7 +55,8 @@ class FileParametersTest extends LocalShellsTestBase {
                 "steps:\n- lineinfile: {path: DIR/app.conf, line: ours, validate: \"sh -c 'chmod 600 DIR/app.conf' %s\"}");
         assertThat(getFailure(restricted).summary()).contains("another program has changed the owner or mode");
         assertThat(file).hasContent("tiger-lily\n");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
 
         var created = apply(
                 "steps:\n- copy: {dest: DIR/new, content: ours, force: false, validate: \"sh -c 'echo other >DIR/new' %s\"}");
@@ -169,6 +170,7 @@ class FileParametersTest extends LocalShellsTestBase {
         lineinfile: {path: DIR/none, line: a}                        ; because it does not exist
         lineinfile: {path: DIR/app.conf, line: a, regexp: '(?(1))'}  ; not supported
         lineinfile: {path: DIR/app.conf, regexp: '', state: absent}  ; would match every line
+        replace: {path: DIR/app.conf, regexp: '', replace: a}        ; `regexp` is empty
         blockinfile: {path: DIR/app.conf, block: a, marker: '# app'} ; contains {mark}
         blockinfile: {path: DIR/a, block: BEGIN, marker: '{mark}'}   ; its own marker
         """)

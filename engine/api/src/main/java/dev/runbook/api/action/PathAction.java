@@ -103,10 +103,13 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
 
     /** Sets the mode, the owner and the group that the argument has. A link, a removal and an installation accept none. */
     public PathAction withAttributes(RequestedFileAttributes other) {
-        requireSupport("an owner or a mode", other.isEmpty() || !(goal instanceof Link || goal instanceof Absent || goal instanceof WorkFile));
+        requireSupport(
+                "an owner or a mode",
+                other.isEmpty() || !(goal instanceof Link || goal instanceof Absent || goal instanceof WorkFile));
         var owner = other.formatOwner().isPresent() ? other : attributes;
         var group = other.formatGroup().isPresent() ? other : attributes;
-        var merged = new RequestedFileAttributes(other.mode().or(attributes::mode), owner.owner(), group.group(), owner.ownerName(), group.groupName());
+        var merged = new RequestedFileAttributes(
+                other.mode().or(attributes::mode), owner.owner(), group.group(), owner.ownerName(), group.groupName());
         return new PathAction(path, goal, merged, options);
     }
 

@@ -41,7 +41,10 @@ class PathActionTest {
                         .describe())
                 .isEqualTo("write /a (mode 0600, owner app)");
         var mode = RequestedFileAttributes.NONE.withMode(Optional.of("0700"));
-        assertThat(PathAction.directory("/a").withAttributes(owner).withAttributes(mode).describe())
+        assertThat(PathAction.directory("/a")
+                        .withAttributes(owner)
+                        .withAttributes(mode)
+                        .describe())
                 .endsWith("(mode 0700, owner app)");
     }
 

@@ -14,8 +14,8 @@ import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFac
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.formats.crypto.BackupCryptoException.FailureKind;
-import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.formats.io.BulkInputStream;
+import dev.runbook.formats.text.CountFormatter;
 import io.airlift.compress.v3.zstd.ZstdInputStream;
 import java.io.BufferedInputStream;
 import java.io.IOException;
