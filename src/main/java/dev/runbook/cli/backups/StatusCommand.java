@@ -151,8 +151,7 @@ final class StatusCommand implements Callable<Integer> {
         return new ClusterBackupStatus(
                 cluster.name(),
                 cluster.findNewestCompleteBackup()
-                        .map(backup ->
-                                new ClusterBackupStatus.LatestBackup(backup.name(), backup.size(), Optional.empty())),
+                        .map(backup -> new ClusterBackupStatus.LatestBackup(backup.name(), backup.size())),
                 cluster.listCheckResults(),
                 cluster.listFutureDatedBackups().size());
     }

@@ -55,10 +55,6 @@ public final class BackupMetrics {
                 "Stored size of the newest complete backup in bytes.",
                 cluster -> cluster.latest().map(LatestBackup::size));
         addGauge(
-                "latest_duration_seconds",
-                "Time taken to create and upload the newest complete backup in seconds.",
-                cluster -> cluster.latest().flatMap(LatestBackup::duration).map(BackupMetrics::toSeconds));
-        addGauge(
                 "future_dated",
                 "Number of backups with a timestamp in the future. All other metrics ignore these backups.",
                 cluster -> Optional.of(cluster.futureDatedCount()));

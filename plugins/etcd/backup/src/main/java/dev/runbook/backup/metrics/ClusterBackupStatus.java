@@ -2,7 +2,6 @@ package dev.runbook.backup.metrics;
 
 import dev.runbook.backup.BackupCheckResult;
 import dev.runbook.backup.BackupName;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +20,7 @@ public record ClusterBackupStatus(
     }
 
     /** The newest complete backup, with its stored size in bytes and the time taken to create and store it. */
-    public record LatestBackup(BackupName name, long size, Optional<Duration> duration) {}
+    public record LatestBackup(BackupName name, long size) {}
 
     Optional<BackupCheckResult> findLastCheck(BackupCheckResult.CheckLevel kind) {
         return checks.stream().filter(check -> check.kind() == kind).max(Comparator.comparing(BackupCheckResult::at));

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 
 /** The observations of whether the control plane does its job. */
 public record ServiceEvidence(List<ServiceObservation> observations) {
-    public static final ServiceEvidence NONE = new ServiceEvidence(List.of());
 
     /** How long a process may need to become ready or to give up. An API server waits 20 s for etcd. */
     public static final Duration STARTUP_PERIOD = Duration.ofSeconds(30);
