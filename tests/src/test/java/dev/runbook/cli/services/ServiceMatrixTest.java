@@ -95,6 +95,7 @@ class ServiceMatrixTest {
                     "start-limit",
                     SLEEP + "[Unit]\nStartLimitIntervalSec=1d\nStartLimitBurst=1",
                     START + "; systemctl restart $unit || :"),
+            new Kind("other-machine", SLEEP + "[Unit]\nConditionVirtualization=!container", ""),
             new Kind("condition", SLEEP + "[Unit]\nConditionPathExists=/nonexistent", ""));
 
     private record Kind(String name, String service, String preparation) {}

@@ -79,6 +79,14 @@ class ServiceStepTest {
                 .verify();
     }
 
+    @Test
+    void acceptsUnitThatIsMeantForOtherMachines() throws Exception {
+        host.installUnit("app-other.service", APP + "[Unit]\nConditionVirtualization=!container");
+
+        assertThat(host.apply("- service: {name: app-other, state: started}\n").ending())
+                .isEqualTo(Ending.SUCCEEDED);
+    }
+
     /** The opposite command would lose the link that was made by hand, and would disable the other unit. */
     @Test
     void enablesAndDisablesWithExactUndo() throws Exception {

@@ -355,7 +355,12 @@ rb_watch_unit() { # unit
     while :; do
         case $rb_state/$rb_unit_kind/$rb_unit_substate in
             inactive/job/*) return 0 ;;
-            inactive/*) rb_fail_unit "$1" "is not running after its start, because its process exited or one of its start conditions is not met" ;;
+            inactive/*)
+                rb_is_for_other_machines "$1" ||
+                    rb_fail_unit "$1" "is not running after its start, because its process exited or one of its start conditions is not met"
+                rb_note "systemd did not start $1, because its conditions exclude this kind of machine"
+                return
+                ;;
             active/*/running | reloading/* | refreshing/*) ;;
             # The unit has no process that could fail, like a timer or a oneshot unit with RemainAfterExit=yes.
             active/*) return 0 ;;
@@ -368,6 +373,16 @@ rb_watch_unit() { # unit
         rb_read_centiseconds
         rb_inspect_unit "$1"
     done
+}
+
+# Succeeds if a unit declares that it does not apply to the host, as a time server does in a container. An empty
+# assignment removes all earlier conditions (systemd.unit(5)).
+rb_is_for_other_machines() { # unit
+    for rb_item in $(systemctl cat -- "$1" 2>/dev/null | awk '/^Condition[A-Za-z]*= *$/ { found = "" }
+        /^Condition(Capability|Virtualization)=!?[A-Za-z_-]+ *$/ { found = found " " $0 } END { print found }'); do
+        if systemd-analyze condition "$rb_item" 2>&1 | grep -q '^Conditions failed'; then return 0; fi
+    done
+    return 1
 }
 
 rb_fail_unit() { # unit problem
