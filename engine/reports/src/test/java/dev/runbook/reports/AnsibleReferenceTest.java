@@ -38,8 +38,6 @@ class AnsibleReferenceTest {
             case TASK -> "Task keywords";
             case MODULE -> "Modules";
             case PARAMETER -> "Module parameters";
-            case VARIABLE -> "Variables";
-            case FILTER -> "Filters and tests";
         };
     }
 

@@ -20,11 +20,7 @@ public final class AnsibleEquivalents {
         TASK,
         MODULE,
         /** A parameter of a step type, named in the form {@code type.parameter}. */
-        PARAMETER,
-        /** A variable that Ansible defines, such as a fact. */
-        VARIABLE,
-        /** A filter, test or function that only Ansible has. */
-        FILTER
+        PARAMETER
     }
 
     /** A group of Ansible keywords, modules or parameters that have the same suggested replacement. */
@@ -68,16 +64,6 @@ public final class AnsibleEquivalents {
     /** Returns the hint for an unknown parameter of a step type. */
     public static Optional<String> findFieldHint(String stepType, String name) {
         return findHint(Section.PARAMETER, stepType + "." + name);
-    }
-
-    /** Returns the hint for an unknown name in an expression. */
-    public static Optional<String> findVariableHint(String name) {
-        return findHint(Section.VARIABLE, name);
-    }
-
-    /** Returns the hint for a filter, a function, or a test in the form {@code is NAME}. */
-    public static Optional<String> findFilterHint(String name) {
-        return findHint(Section.FILTER, name);
     }
 
     private static Optional<String> findHint(Section section, String name) {
