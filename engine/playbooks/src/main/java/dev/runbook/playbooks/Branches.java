@@ -6,6 +6,7 @@ import dev.runbook.api.model.RunTimeText;
 import dev.runbook.formats.jinja.DeferredValues;
 import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.jinja.JinjaValue;
+import dev.runbook.formats.jinja.LazyMap;
 import dev.runbook.formats.jinja.RunTimeEvaluator;
 import dev.runbook.formats.jinja.Values;
 import dev.runbook.language.StepWhenCondition.TaskCondition.HostTask;
@@ -155,7 +156,15 @@ final class Branches implements JinjaValue.Deferred.Resolver {
 
     @Override
     public Object assume(String expression) {
-        var value = evaluateSample(expression);
+        Object value;
+        try {
+            value = evaluateSample(expression);
+        } catch (JinjaException e) {
+            // The position is in the generated expression. Without it, the error gets its position in the task.
+            throw e.problem()
+                    .map(problem -> JinjaException.of(e.kind(), problem))
+                    .orElseGet(() -> new JinjaException(e.kind(), e.reason()));
+        }
         var tasks = listResults(expression).values().stream().map(Result::task).distinct();
         assumptions.put(
                 new Condition(List.copyOf(decisions))
@@ -247,7 +256,8 @@ final class Branches implements JinjaValue.Deferred.Resolver {
         var combined = new LinkedHashMap<Object, Object>();
         alternatives.values().forEach(combined::putAll);
         combined.replaceAll((key, any) -> {
-            if (alternatives.values().stream().allMatch(result -> any.equals(result.get(key)))) {
+            if (key.equals(LazyMap.UNAVAILABLE_KEYS)
+                    || alternatives.values().stream().allMatch(result -> any.equals(result.get(key)))) {
                 return any;
             }
             var text = new StringBuilder("(");

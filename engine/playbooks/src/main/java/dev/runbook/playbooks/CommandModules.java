@@ -5,12 +5,14 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.ShellArgumentSplitter;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.formats.jinja.DeferredValues;
 import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.jinja.JinjaValue;
 import dev.runbook.formats.jinja.Values;
+import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.language.expression.ExpressionErrors;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -179,6 +182,22 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             var input = arguments.takeText("stdin") + (arguments.takeFlag("stdin_add_newline", true) ? "\n" : "");
             argv = prepend(List.of("sh", "-c", "printf %s \"$0\" | \"$@\"", input), argv);
         }
+        var environment = TaskEvaluator.readEnvironment(scope);
+        if (scope.findFlag("no_log").orElse(false)) {
+            requireLiteralArguments(environment);
+        }
+        if (!environment.isEmpty() && new TaskUser(scope).findOtherUser().isPresent()) {
+            // Variables such as LD_PRELOAD must not reach the programs that still run as root, so they pass through
+            // those
+            // under other names. An argument would show a secret in the process list.
+            var script = new StringBuilder();
+            for (var name : new TreeSet<>(environment.keySet())) {
+                script.append("export %1$s=\"$RUNBOOK_ENV_%1$s\"; unset RUNBOOK_ENV_%1$s; ".formatted(name));
+            }
+            argv = prepend(List.of("/bin/sh", "-c", script + "exec \"$@\"", "sh"), argv);
+            environment = environment.entrySet().stream()
+                    .collect(Collectors.toMap(entry -> "RUNBOOK_ENV_" + entry.getKey(), Map.Entry::getValue));
+        }
         argv = switchUser(argv);
         var directory = Optional.of(arguments.takeText("chdir", ""))
                 .filter(text -> !text.isEmpty())
@@ -196,7 +215,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 },
                 Optional.of("run a command whose output is hidden")
                         .filter(_ -> scope.findFlag("no_log").orElse(false)),
-                Optional.of(CommandOptions.of(TaskEvaluator.readEnvironment(scope), List.of(0))));
+                Optional.of(CommandOptions.of(environment, List.of(0))));
         var fields = new HashMap<>(
                 Map.of("failed", "(" + RESULT + ".code != 0)", "cmd", DeferredValues.format(usesShell ? line : argv)));
         // Ansible reports the error number of a missing program, where timeout(1) exits with 127.
@@ -206,6 +225,12 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                         ? RESULT + ".code"
                         : "(2 if %1$s.code == 127 and %1$s.stderr.startswith('timeout: ') else %1$s.code)"
                                 .formatted(RESULT));
+        if (!scope.task.getModule().equals("raw")) {
+            fields.put(
+                    "msg",
+                    "('Error executing command.' if %s != %2$s.code else 'non-zero return code' if %2$s.code else '')"
+                            .formatted(fields.get("rc"), RESULT));
+        }
         for (var stream : List.of("stdout", "stderr")) {
             fields.put(stream, RESULT + "." + stream);
             fields.put(stream + "_lines", RESULT + "." + stream + ".splitlines()");
@@ -218,6 +243,21 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                         removes))
                 .filter(_ -> !(creates + removes).isEmpty());
         return new Outcome.Command(action, preview, true, fields, Map.of(), skipCheck);
+    }
+
+    /** The journal stores a command for {@code resume}, so a hidden command may have only the text of its playbook. */
+    private void requireLiteralArguments(Map<String, SecretText> environment) {
+        var written = new ArrayList<>(List.of(scope.task.getCall().value()));
+        scope.task.find("args").ifPresent(written::add);
+        if (environment.values().stream()
+                .anyMatch(value -> value.findPlainText().isPresent())) {
+            written.addAll(scope.task.listInherited("environment"));
+        }
+        if (written.stream().flatMap(YamlValue::streamScalars).anyMatch(YamlValue.Scalar::isTemplate)) {
+            throw Refusals.unsupported(
+                    "`no_log` on a command whose variables the journal would store",
+                    "encrypt the secret with Ansible Vault, pass it under `environment`, and remove `no_log`");
+        }
     }
 
     private Outcome.Preview classify(String line, boolean usesShell, boolean declaresNoChange) {

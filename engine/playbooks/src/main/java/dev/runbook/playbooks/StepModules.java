@@ -17,6 +17,7 @@ import dev.runbook.language.bind.ParameterSchema;
 import dev.runbook.language.bind.ParameterSchemaFactory;
 import dev.runbook.language.bind.StepParameterBinder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +38,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
 
     private <P extends Record> Outcome bind(StepType<P> type, String module) {
         Objects.requireNonNull(type.ansibleModules().get(module)).accept(arguments);
+        adaptPaths();
         var values = new HashMap<String, Object>();
         var fields = ParameterSchemaFactory.ofRecord(type.parameters()).fields();
         boolean isRemote = ModuleArguments.parseBoolean(arguments.values().getOrDefault("remote_src", false))
@@ -62,7 +64,25 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                         .convertParameters(type, values, scope.task.own().position())
                         .orElseThrow(() -> JinjaException.of(JinjaException.Kind.INVALID, problems.getFirst())));
         var otherUser = new TaskUser(scope).findOtherUser();
+        boolean hasPlainText = module.equals("template")
+                || Stream.of("content", "line", "block", "replace", "password", "body")
+                        .anyMatch(name -> values.get(name) instanceof String)
+                || (values.get("url") instanceof String url && url.matches(".*[@?].*"))
+                || (values.get("headers") instanceof Map<?, ?> headers
+                        && headers.values().stream().anyMatch(String.class::isInstance));
+        if (hasPlainText && scope.findFlag("no_log").orElse(false)) {
+            throw Refusals.unsupported(
+                    "`no_log` on a task whose text the plan would show",
+                    "encrypt the secret variables with Ansible Vault, and remove `no_log`");
+        }
         if (type.outputs().stream().anyMatch(StepOutputDeclaration::atRunTime)) {
+            if (otherUser.isPresent()
+                    && !TaskEvaluator.readEnvironment(scope).keySet().stream()
+                            .allMatch(name -> name.matches("(?i)\\w+_proxy"))) {
+                throw Refusals.unsupported(
+                        "`environment` on a request of " + otherUser.get() + " in a run that has root's privileges",
+                        "remove the variables that do not select a proxy, or run curl with `command`");
+            }
             return toRequest(type, parameters);
         }
         if (otherUser.isPresent()
@@ -73,15 +93,28 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                     "running " + module + " as " + otherUser.get() + " in a run that has root's privileges",
                     "set `become: true` without `become_user` on the task, and set the `owner` and `group` of a file");
         }
-        boolean hasPlainText = module.equals("template")
-                || Stream.of("content", "line", "block", "replace")
-                        .anyMatch(name -> values.get(name) instanceof String);
-        if (hasPlainText && scope.findFlag("no_log").orElse(false)) {
-            throw Refusals.unsupported(
-                    "`no_log` on a task whose text the plan would show",
-                    "encrypt the secret variables with Ansible Vault, and remove `no_log`");
-        }
+
         return new Outcome.Change(type, parameters, arguments.flags());
+    }
+
+    /** Does what Ansible's file modules do with facts of the host: expands a tilde, and ignores labels without SELinux. */
+    private void adaptPaths() {
+        var host = scope.expansion.getState(new TaskUser(scope).findHost());
+        var labels = List.of("seuser", "serole", "setype", "selevel");
+        if (!Collections.disjoint(arguments.values().keySet(), labels)
+                && Map.of("status", "disabled")
+                        .equals(scope.expansion.getFacts(host, scope.play).get("selinux"))) {
+            arguments.values().keySet().removeAll(labels);
+        }
+        for (var name : List.of("path", "dest")) {
+            if (arguments.values().get(name) instanceof String path
+                    && path.startsWith("~/")
+                    && !scope.task.getModule().equals("fetch")
+                    && new TaskUser(scope).findOtherUser().isEmpty()
+                    && scope.expansion.getFacts(host, scope.play).get("env") instanceof Map<?, ?> environment) {
+                arguments.put(name, environment.get("HOME") + path.substring(1));
+            }
+        }
     }
 
     /** A step whose result can be read consists of one HTTP request, which needs no facts. */

@@ -8,12 +8,14 @@ import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.jinja.JinjaTemplate;
 import dev.runbook.formats.jinja.JinjaValue;
 import dev.runbook.formats.jinja.Values;
+import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.InventoryHost;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Works out what a task does for one item on one host. It changes no state, so that {@link Branches} can repeat it. */
 record TaskEvaluator(TaskScope scope) {
@@ -33,6 +36,15 @@ record TaskEvaluator(TaskScope scope) {
             "remote_user", "",
             "port", "",
             "connection", "");
+
+    /** The modules for which no step type stands. */
+    private static final List<String> OWN_MODULES = List.of("""
+            set_fact assert debug fail include_tasks include_role include_vars import_tasks import_role meta setup \
+            command shell raw stat slurp find package_facts service_facts getent""".split(" ", -1));
+
+    private static final Pattern CONNECTION_VARIABLE = Pattern.compile("ansible_(connection|shell_(type|executable)"
+            + "|(ssh_)?(host|port|user|pass(word)?|private_key\\w*|host_key_checking)|ssh_(\\w*args|executable)"
+            + "|(become|sudo)_(method|exe|flags|pass(word)?)|sudo_user)");
 
     /**
      * The outcome of a task, with the keywords that apply to it.
@@ -72,6 +84,19 @@ record TaskEvaluator(TaskScope scope) {
 
     private void checkKeywords() {
         var user = new TaskUser(scope);
+        for (var name : scope.listOwnSettings()) {
+            var current = switch (name) {
+                case "ansible_connection" -> Optional.of(user.isLocal() ? "local" : "ssh");
+                case "ansible_become_method" -> Optional.of("sudo");
+                default -> user.findHost().variableText(name).filter(_ -> !name.contains("pass"));
+            };
+            if (CONNECTION_VARIABLE.matcher(name).matches()
+                    && current.filter(text -> text.equals(Values.toText(scope.lookUp(name))))
+                            .isEmpty()) {
+                throw Refusals.unsupported(
+                        "setting " + name + " in a playbook or a role", "move the variable to the inventory");
+            }
+        }
         REFUSED_KEYWORDS.forEach((keyword, harmless) -> scope.findKeyword(keyword)
                 .map(Values::toText)
                 .filter(value -> !value.matches(harmless)
@@ -119,15 +144,26 @@ record TaskEvaluator(TaskScope scope) {
                         .find(module)
                         .or(() -> new CommandModules(scope, arguments).find(module))
                         .or(() -> new StepModules(scope, arguments).find(module))
-                        .orElseThrow(
-                                () -> Refusals.unsupported(
-                                        "the module " + module,
-                                        "use a module from docs/reference/playbooks.md, or a `command` task, which a rollback does not undo"));
+                        .orElseThrow(() -> refuseModule(module));
         };
         if (!(outcome instanceof Outcome.Include || outcome instanceof Outcome.Passed)) {
             TaskScope.requireNoneLeft(arguments);
         }
         return outcome;
+    }
+
+    private JinjaException refuseModule(String module) {
+        var known = new ArrayList<>(OWN_MODULES);
+        scope.expansion
+                .catalog
+                .types()
+                .forEach(type -> known.addAll(type.ansibleModules().keySet()));
+        return Refusals.unsupported(
+                "the module " + module,
+                SpellingSuggester.findMostSimilarName(module, known)
+                                .map(name -> "did you mean " + name + "? If not, ")
+                                .orElse("")
+                        + "use a module from docs/reference/playbooks.md, or a `command` task, which a rollback does not undo");
     }
 
     private Outcome setFacts() {
@@ -137,7 +173,7 @@ record TaskEvaluator(TaskScope scope) {
                     FreeForm.createScalar(scope.task.getCall().key(), key));
             if (!name.matches("[A-Za-z_]\\w*")
                     || name.equals(FreeForm.TEXT)
-                    || name.matches("ansible_(host|port|user|connection|become\\w*|ssh_\\w+)")) {
+                    || CONNECTION_VARIABLE.matcher(name).matches()) {
                 throw Refusals.unsupported(
                         "setting \"" + name + "\"", "use NAME: VALUE. Set connection variables in the inventory");
             }

@@ -10,6 +10,7 @@ import dev.runbook.api.model.RunTimeText;
 import dev.runbook.formats.jinja.DeferredValues;
 import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.jinja.JinjaValue;
+import dev.runbook.formats.jinja.LazyMap;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.language.StepWhenCondition.TaskCondition.HostTask;
@@ -35,6 +36,11 @@ final class TaskRun {
             .filter(code -> code != 124 && code != 137 && code != 143)
             .boxed()
             .toList();
+
+    private static final List<String> UNAVAILABLE_COMMAND_FIELDS =
+            List.of("msg", "start", "end", "delta", "attempts", "failed_when_result", "exception");
+
+    private static final RunTimeText FAILED_WHEN = RunTimeText.of("the condition of `failed_when` is true");
 
     private static final Map<Object, Object> SKIPPED =
             Map.of("changed", false, "skipped", true, "skip_reason", "Conditional result was False");
@@ -106,11 +112,15 @@ final class TaskRun {
     private Map<Object, Object> runItems(Condition condition, List<Map<String, Object>> iterations) {
         var items = new ArrayList<Map<Object, Object>>();
         for (var locals : iterations) {
-            var result = new LinkedHashMap<>(runItem(condition, locals));
+            // As in Ansible, the registered variable holds the result of the previous item.
+            var visible = new HashMap<>(locals);
+            register.filter(_ -> !items.isEmpty()).ifPresent(variable -> visible.put(variable, items.getLast()));
+            var result = new LinkedHashMap<>(runItem(condition, visible));
             result.putAll(locals);
             items.add(result);
         }
         var all = new LinkedHashMap<Object, Object>(Map.of("results", items));
+        all.put(LazyMap.UNAVAILABLE_KEYS, List.of("msg", "skipped_reason"));
         for (var flag : List.of("changed", "failed", "skipped")) {
             boolean needsAll = flag.equals("skipped");
             var values = items.stream()
@@ -149,7 +159,18 @@ final class TaskRun {
                 }
             });
             branch.failure().ifPresent(failure -> {
-                if (branch.condition().isAlways() || !branches.isFalseNow(branch.condition())) {
+                // If only some results leave a variable undefined, the task fails for those results, as in Ansible.
+                boolean dependsOnResult = failure.kind() == JinjaException.Kind.UNDEFINED
+                        && found.stream()
+                                .flatMap(other -> other.value().stream())
+                                .anyMatch(value -> !(value instanceof TaskEvaluator.Evaluation other
+                                        && other.outcome() instanceof Outcome.Skipped));
+                if (dependsOnResult) {
+                    writeCheck(
+                            branch.condition(),
+                            "the variables of the task are defined",
+                            RunTimeText.of(failure.reason()));
+                } else if (branch.condition().isAlways() || !branches.isFalseNow(branch.condition())) {
                     expansion.report(failure, task, state.name());
                 } else {
                     // No host takes this branch now, so the task needs no support unless the run gets there.
@@ -180,7 +201,8 @@ final class TaskRun {
             TaskEvaluator.Evaluation evaluation, Condition condition, Map<String, Object> locals) {
         state.executions.add(condition);
         var result = new LinkedHashMap<Object, Object>(Map.of("changed", false, "failed", false));
-        var failureText = RunTimeText.of("the condition of `failed_when` is true");
+        result.put(LazyMap.UNAVAILABLE_KEYS, List.of("*"));
+        var failureText = FAILED_WHEN;
         switch (evaluation.outcome()) {
             case Outcome.Skipped _, Outcome.Passed _ -> {}
             case Outcome.Include(var arguments) -> inclusions.add(new Inclusion(arguments, locals, condition));
@@ -244,23 +266,19 @@ final class TaskRun {
             writeCommand(check, id, base, false, tryGet(sample));
             var reason = branches.defer(id + ".stdout");
             var skips = Condition.of(id + ".stdout");
-            results.put(
-                    base.and(skips),
-                    Map.of(
-                            "changed",
-                            false,
-                            "failed",
-                            false,
-                            "rc",
-                            0L,
-                            "stdout",
-                            reason,
-                            "stdout_lines",
-                            List.of(reason),
-                            "stderr",
-                            "",
-                            "stderr_lines",
-                            List.of()));
+            var unchanged = new LinkedHashMap<Object, Object>(Map.of("changed", false, "failed", false, "rc", 0L));
+            unchanged.putAll(
+                    Map.of("stdout", reason, "stdout_lines", List.of(reason), "stderr", "", "stderr_lines", List.of()));
+            unchanged.put("cmd", branches.defer(command.fields().getOrDefault("cmd", "")));
+            unchanged.put(
+                    "msg",
+                    branches.defer("(%s.stdout | regex_replace('^skipped, since (.*) (exists|does not exist)$', %s))"
+                            .formatted(id, DeferredValues.format("Did not run command since '\\1' \\2"))));
+            unchanged.put(LazyMap.UNAVAILABLE_KEYS, UNAVAILABLE_COMMAND_FIELDS);
+            // Ansible does not count such a task as skipped, so its keywords apply.
+            applyKeywords(unchanged, base.and(skips), locals);
+            finish(unchanged, evaluation, base.and(skips), FAILED_WHEN);
+            results.put(base.and(skips), unchanged);
             condition = base.and(skips.negate().orElseThrow());
         }
         boolean hasUntil =
@@ -279,6 +297,7 @@ final class TaskRun {
         command.fields()
                 .forEach((field, text) -> result.put(field, branches.defer(text.replace(Outcome.Command.RESULT, id))));
         result.put("changed", command.reportsChange());
+        result.put(LazyMap.UNAVAILABLE_KEYS, command.reportsChange() ? UNAVAILABLE_COMMAND_FIELDS : List.of("*"));
         if (!judgesResult) {
             result.put("failed", false);
         }

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -233,6 +234,17 @@ final class TaskScope {
                 }));
     }
 
+    /** Returns the variables whose names start with {@code ansible_}, and whose values come from the playbook. */
+    Set<String> listOwnSettings() {
+        return Stream.concat(
+                        upper.stream().flatMap(layer -> layer.keySet().stream()),
+                        defaults.stream()
+                                .flatMap(layer -> layer.keySet().stream())
+                                .filter(name -> !state.host.vars().containsKey(name)))
+                .filter(name -> name.startsWith("ansible_"))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
     List<String> listVariableNames() {
         return Stream.concat(
                         state.host.vars().keySet().stream(),
@@ -272,7 +284,12 @@ final class TaskScope {
 
     /** Evaluates a value that the plan needs. Returns empty for {@code omit} and for null. */
     Optional<Object> evaluateNow(YamlValue value) {
-        return Optional.of(Values.requireComplete(DeferredValues.assumeAll(evaluate(value))))
+        return resolveNow(evaluate(value));
+    }
+
+    /** Replaces the deferred parts of a value, which may turn out to be {@code omit}. */
+    private static Optional<Object> resolveNow(Object value) {
+        return Optional.of(removeOmitted(Values.requireComplete(DeferredValues.assumeAll(value))))
                 .filter(result -> !OMIT.equals(result) && result != JinjaValue.None.NONE);
     }
 
@@ -346,10 +363,7 @@ final class TaskScope {
         var values = new LinkedHashMap<String, Object>();
         readArguments().forEach((name, argument) -> {
             if (!name.equals("apply")) {
-                evaluateArgument(argument)
-                        .map(value -> Values.requireComplete(DeferredValues.assumeAll(value)))
-                        .filter(value -> value != JinjaValue.None.NONE)
-                        .ifPresent(value -> values.put(name, value));
+                evaluateArgument(argument).flatMap(TaskScope::resolveNow).ifPresent(value -> values.put(name, value));
             }
         });
         return new ModuleArguments(values, new HashSet<>(state.moduleFlags));

@@ -17,7 +17,7 @@ record TaskUser(TaskScope scope) {
         private static final long serialVersionUID = 1L;
     }
 
-    private InventoryHost findHost() {
+    InventoryHost findHost() {
         return TaskEvaluator.findDelegate(scope).orElse(scope.state.host);
     }
 
@@ -36,12 +36,14 @@ record TaskUser(TaskScope scope) {
             case HostConnectionConfig.SimulatedConnection() -> false;
         };
         // As in Ansible, a variable overrides the keyword.
+        var own = scope.listOwnSettings();
         var byVariable = Optional.of(scope.lookUp("ansible_become"))
-                .filter(value -> !(value instanceof JinjaValue.Undefined) && !scope.expansion.isEscalated)
+                .filter(value -> !(value instanceof JinjaValue.Undefined)
+                        && (!scope.expansion.isEscalated || own.contains("ansible_become")))
                 .flatMap(ModuleArguments::parseBoolean);
         boolean becomes =
                 byVariable.or(() -> scope.findFlag("become")).orElse(usesSudo && !scope.expansion.isEscalated);
-        var named = (TaskEvaluator.findDelegate(scope).isPresent()
+        var named = (TaskEvaluator.findDelegate(scope).isPresent() && !own.contains("ansible_become_user")
                         ? host.variableText("ansible_become_user")
                         : Optional.of(scope.lookUp("ansible_become_user"))
                                 .filter(value -> !(value instanceof JinjaValue.Undefined))

@@ -25,4 +25,4 @@ if [ $((bits >> 12)) = 10 ]; then
 elif [ $((bits >> 12)) = 8 ] && [ -r "$path" ]; then
     case $3 in md5 | sha1 | sha224 | sha256 | sha384 | sha512) printf ', "checksum": "%s"' "$("$3sum" <"$path" | cut -d ' ' -f 1)" ;; esac
 fi
-echo '}'
+echo ', "_unavailable": ["mimetype", "charset", "attributes", "attr_flags", "version", "blocks", "block_size", "device_type"]}'

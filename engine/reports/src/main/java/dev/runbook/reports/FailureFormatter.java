@@ -87,6 +87,10 @@ public final class FailureFormatter {
 
     /** Converts an action description such as "stop nginx" to an error message such as "could not stop nginx". */
     public static String describeFailure(String action) {
+        if (action.startsWith("run ")) {
+            // "could not run" would suggest that the command did not start.
+            return action.substring("run ".length()) + " failed";
+        }
         return action.startsWith("wait until ")
                 ? "gave up waiting" + action.substring("wait".length())
                 : "could not " + action;

@@ -5,6 +5,7 @@ import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Sha256;
+import dev.runbook.formats.jinja.LazyMap;
 import dev.runbook.formats.yaml.YamlDocument;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Gathers the host facts of expressions and templates, with the values of Ansible's {@code setup} module. */
@@ -97,11 +99,17 @@ final class HostFactGatherer {
                 VERSION_CODENAME=trixie
                 uname=Linux 6.12.0 x86_64
                 service_mgr=systemd
-                    python_version=3.13.5
-                    selinux=disabled
-                    user_id=root
-                    user_dir=/root
+                python_version=3.13.5
+                selinux=disabled
+                user_id=root
+                user_dir=/root
                 vcpus=2
+                date_time=date 2026-01-01 time 00:00:00 epoch 1767225600 iso8601 2026-01-01T00:00:00Z
+                processor_cores=2
+                processor_count=1
+                processor_nproc=2
+                userspace_bits=64
+                virtualization_type=kvm
                 memory=4194304
                 nodename=%s
                 route4=dev eth0 src %s
@@ -170,7 +178,7 @@ final class HostFactGatherer {
                 new Sequence(
                         text.position(),
                         list.stream().map(HostFactGatherer::toYaml).toList());
-            case Long _ -> YamlDocument.createPlainScalar(PROBE, text.text());
+            case Long _, Boolean _ -> YamlDocument.createPlainScalar(PROBE, text.text());
             case Object _ -> text;
         };
     }
@@ -191,8 +199,41 @@ final class HostFactGatherer {
             facts.put("machine", uname.get(2));
             facts.put("architecture", uname.get(2).replaceFirst("^i[3-6]86$", "i386"));
         }
-        Stream.of("service_mgr", "python_version", "user_id", "user_dir")
-                .forEach(name -> Optional.ofNullable(raw.get(name)).ifPresent(value -> facts.put(name, value)));
+        Stream.of("service_mgr", "python_version", "user_id", "user_dir", "userspace_bits", "virtualization_type")
+                .forEach(name -> Optional.ofNullable(raw.get(name))
+                        .filter(value -> !value.isEmpty())
+                        .ifPresent(value -> facts.put(name, value)));
+        if (facts.containsKey("virtualization_type")) {
+            facts.put("virtualization_role", "guest");
+        }
+        Stream.of("processor_cores", "processor_count", "processor_nproc")
+                .forEach(name -> parseNumber(raw.getOrDefault(name, "")).ifPresent(count -> facts.put(name, count)));
+        var python = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.\\d+").matcher(raw.getOrDefault("python_version", ""));
+        if (python.matches()) {
+            facts.put(
+                    "python",
+                    Map.of(
+                            "version",
+                            Map.of(
+                                    "major",
+                                    Long.valueOf(python.group(1)),
+                                    "minor",
+                                    Long.valueOf(python.group(2)),
+                                    LazyMap.UNAVAILABLE_KEYS,
+                                    List.of("*"))));
+        }
+        facts.put("fips", "1".equals(raw.get("fips")));
+        var now = splitWords(raw.getOrDefault("date_time", ""));
+        if (!now.isEmpty()) {
+            facts.put(
+                    "date_time",
+                    IntStream.range(0, now.size() / 2)
+                            .boxed()
+                            .collect(Collectors.toMap(
+                                    index -> now.get(2 * index),
+                                    index -> now.get(2 * index + 1),
+                                    (first, _) -> first)));
+        }
         Optional.ofNullable(raw.get("selinux")).ifPresent(status -> facts.put("selinux", Map.of("status", status)));
         Optional.ofNullable(raw.get("HOME"))
                 .ifPresent(home -> facts.put("env", Map.of("HOME", home, "PATH", raw.getOrDefault("PATH", ""))));

@@ -18,12 +18,42 @@ echo "uname=$(uname -srm)"
 [ ! -d /run/systemd/system ] || echo service_mgr=systemd
 echo "vcpus=$(grep -c '^processor' /proc/cpuinfo)"
 echo "memory=$(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo)"
+echo "processor_nproc=$(env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc)"
+# Ansible counts in another way under Xen, and on processors that do not list their sockets.
+[ -e /proc/xen ] || awk -F ': *' '/^physical id/ && !seen[$2]++ { count++ } /^cpu cores/ && !cores { cores = $2 }
+    END { print "processor_count=" count; print "processor_cores=" cores }' /proc/cpuinfo
+! command -v getconf >/dev/null || echo "userspace_bits=$(getconf LONG_BIT)"
+echo "fips=$(cat /proc/sys/crypto/fips_enabled 2>/dev/null)"
+date "+date_time=year %Y month %m day %d hour %H minute %M second %S epoch %s date %F time %T iso8601 $(date -u +%FT%TZ)"
 echo "user_id=$(id -un)"
 echo "user_dir=$(getent passwd "$(id -u)" | cut -d : -f 6)"
 if [ -e /sys/fs/selinux/enforce ]; then echo selinux=enabled; else echo selinux=disabled; fi
 ! command -v python3 >/dev/null || echo "python_version=$(python3 -V | sed 's/.* //')"
 # Like Ansible, list only the file systems on a device or a server.
 awk '($1 ~ /^\// || $1 ~ /:\//) && $3 != "none" { print "mount=" $1, $2, $3, $4 }' /proc/mounts
+
+# Recognizes the common guests, in Ansible's order. Any other host has no such fact, rather than a wrong one.
+print_virtualization() {
+    if grep -qsE '/docker(/|-[0-9a-f]+\.scope)' /proc/1/cgroup; then echo docker && return; fi
+    if grep -qsE '/lxc/|machine-lxc|/containerd.service' /proc/1/cgroup || [ -e /proc/vz ]; then return; fi
+    case $({ tr '\000' '\n' </proc/1/environ; } 2>/dev/null | grep '^container=.') in
+        *=lxc*) echo lxc && return ;;
+        *=podman*) echo podman && return ;;
+        ?*) echo container && return ;;
+    esac
+    if grep -s . /run/systemd/container; then return; fi
+    if [ -e /.dockerenv ]; then echo docker && return; fi
+    [ ! -e /proc/xen ] && cd /sys/devices/virtual/dmi/id 2>/dev/null || return 0
+    case $(cat product_name sys_vendor bios_vendor 2>/dev/null | tr '\n' /) in
+        KVM/* | 'KVM Server'/* | Bochs/* | AHV/*) echo kvm ;;
+        VMware*) echo VMware ;;
+        'OpenStack Compute'/* | 'OpenStack Nova'/*) echo openstack ;;
+        */'innotek GmbH'/) echo virtualbox ;;
+        */QEMU/?* | */'Amazon EC2'/* | */DigitalOcean/* | */Google/?* | */Hetzner/ | */Scaleway/?*) echo kvm ;;
+        */'Microsoft Corporation'/?*) echo VirtualPC ;;
+    esac
+}
+echo "virtualization_type=$(print_virtualization)"
 
 # Like Python's socket.getfqdn, look up the names of the host's first address.
 address=$(timeout 5 getent ahosts "$node" | sed 's/ .*//; q')

@@ -252,6 +252,8 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
         return Map.of(
                 "get_url",
-                arguments -> PathSteps.adaptCommonArguments(arguments).ignore("timeout", "backup"));
+                arguments -> PathSteps.adaptCommonArguments(arguments)
+                        .ignore("timeout", "backup")
+                        .ignoreIf("use_proxy", "true", "yes"));
     }
 }

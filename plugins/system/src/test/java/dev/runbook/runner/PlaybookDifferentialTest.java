@@ -2,6 +2,8 @@ package dev.runbook.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.api.model.Problem;
+import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runtime.execute.RunOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,15 +13,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares playbooks, handlers, host facts and the types of values with ansible-core. The property {@code playbooks} sets the number of generated plays. */
+/** Compares playbooks, handlers, host facts and the types of values with ansible-core. The property {@code playbooks} sets the number of generated plays, and {@code ansible} names another ansible-playbook. */
 @Tag("slow")
 class PlaybookDifferentialTest extends LocalShellsTestBase {
     private static final List<String> TOPICS = List.of("h0", "h1", "h2", "h3", "topic", "role");
@@ -61,7 +64,7 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 directory.resolve("role.yml"),
                 "steps: [assert: {that: true}]\nhandlers: [{" + roleHandler.runbook() + "}]");
         var playbook = new StringBuilder();
-        for (int play = 0; play < Integer.getInteger("playbooks", 5); play++) {
+        for (int play = 0; play < 5; play++) {
             var serial = "serial: " + (1 + random.nextInt(2));
             var tasks = new ArrayList<>(List.of(new Task("meta: noop", "include: role.yml")));
             IntStream.range(0, 6).forEach(_ -> tasks.add(generateTask(true)));
@@ -107,6 +110,10 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 "distribution_release",
                 "pkg_mgr",
                 "memtotal_mb",
+                "userspace_bits",
+                "fips",
+                "date_time.year",
+                "processor_nproc",
                 "processor_vcpus");
         var text = new StringBuilder();
         for (var name : names) {
@@ -163,115 +170,96 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                         "-\n" + ("hosts: a\ngather_facts: false\n" + variables + "tasks:\n" + tasks).indent(2)));
     }
 
-    /** Both tools run the same playbook, whose conditions read the results of earlier tasks. */
+    /** Both tools run the same generated plays, and must print the same messages and leave the same files. */
     @Test
     void runsTheSameTasksOfGeneratedPlaybooks() throws Exception {
-        var playbook = new StringBuilder();
-        for (int play = 0; play < Integer.getInteger("playbooks", 5); play++) {
-            playbook.append("- hosts: all\n  gather_facts: false\n  handlers:\n")
-                    .append("  - {name: h%d, %s}\n  tasks:\n".formatted(play, appendToLog("handler", 0)));
-            for (int task = 0; task < 8; task++) {
-                var keys = new ArrayList<>(List.of(appendToLog(play + "." + task, random.nextInt(3))));
-                keys.add("register: r" + task);
-                keys.add(pick(
-                        "ignore_errors: yes",
-                        "failed_when: false",
-                        "failed_when: r" + task + ".rc > 2",
-                        "ignore_errors: yes, failed_when: r" + task + ".rc == 0"));
-                keys.add(pick(
-                        "name: plain",
-                        "changed_when: r" + task + ".rc == 1",
-                        "changed_when: \"'a' in r" + task + ".stdout\""));
-                keys.add(pick("tags: quiet", "tags: quiet", "notify: h" + play));
-                if (task > 0 && random.nextInt(4) > 0) {
-                    keys.add("when: \""
-                            + pick(
-                                            "@ is changed",
-                                            "@ is failed",
-                                            "@ is not skipped",
-                                            "@.rc | default(0) != 1",
-                                            "'b' in @.stdout | default('')",
-                                            "@ is succeeded and inventory_hostname == 'a'")
-                                    .replace("@", "r" + random.nextInt(task))
-                            + "\"");
-                }
-                playbook.append("  - {" + String.join(", ", keys) + "}\n");
+        int total = Integer.getInteger("playbooks", 10);
+        int refused = 0;
+        var softly = new SoftAssertions();
+        extraVariables.add(new RunbookLoadRequest.InputArgument("@" + directory.resolve("extra.yml"), "-e"));
+        for (int first = 0; first < total; first += 25) {
+            var generator = new PlaybookGenerator(random);
+            var plays = new LinkedHashMap<String, String>();
+            IntStream.range(first, Math.min(total, first + 25))
+                    .forEach(number -> plays.put("p" + number + "_", generator.generatePlay(number)));
+            for (var file : generator.listFiles().entrySet()) {
+                Files.createDirectories(directory.resolve(file.getKey()).getParent());
+                Files.writeString(
+                        directory.resolve(file.getKey()), file.getValue().replace("DIR", directory.toString()));
+            }
+            int generated = plays.size();
+            messages.clear();
+            try (var plan = planWithoutRefusedPlays(plays)) {
+                assertThat(engine.apply(plan, listener).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+            }
+            refused += generated - plays.size();
+            var actual = groupByPlayAndHost(messages.stream()
+                    .map(message -> message.replaceFirst("^.: ", ""))
+                    .toList());
+            var expected = groupByPlayAndHost(runAnsible(
+                    String.join("", plays.values()).replace("DIR", directory.toString()),
+                    "--extra-vars=@" + directory.resolve("extra.yml")));
+            assertThat(actual.keySet())
+                    .hasSizeGreaterThanOrEqualTo(plays.size())
+                    .isEqualTo(expected.keySet());
+            expected.forEach((key, lines) -> softly.assertThat(actual.get(key))
+                    .as("%s of %s", key, plays.get(key.substring(3)))
+                    .isEqualTo(lines));
+            System.out.printf(
+                    "%d playbooks, %d refused, %d different%n",
+                    first + generated, refused, softly.errorsCollected().size());
+        }
+        softly.assertAll();
+        assertThat(refused).isLessThanOrEqualTo(total / 10);
+    }
+
+    /** Removes the plays that need a value which only the run knows. Any other refusal fails the test. */
+    private PlanResult.PreparedPlan planWithoutRefusedPlays(Map<String, String> plays) throws Exception {
+        problems.clear();
+        if (plan(String.join("", plays.values())) instanceof PlanResult.PreparedPlan plan) {
+            return plan;
+        }
+        var errors = problems.stream().filter(Problem::isError).toList();
+        assertThat(errors).allMatch(problem -> problem.code().equals("run-time-value"));
+        plays.keySet().removeIf(errors.toString()::contains);
+        return planWithoutRefusedPlays(plays);
+    }
+
+    /** Groups the messages and the lines of the written files by keys such as "a: p7_", and deletes the files. */
+    private Map<String, List<String>> groupByPlayAndHost(List<String> printed) throws IOException {
+        var lines = new ArrayList<>(printed);
+        try (var files = Files.list(Files.createDirectories(directory.resolve("out")))) {
+            for (var file : files.toList()) {
+                lines.add(file.getFileName().toString().replaceFirst("(.*)(.)", "$2: $1") + Files.readAllLines(file));
+                Files.delete(file);
             }
         }
-
-        assertSameLogs(playbook.toString());
+        return lines.stream()
+                .filter(line -> line.matches("[ab]: p\\d+_.*"))
+                .collect(Collectors.groupingBy(line -> line.substring(0, line.indexOf('_') + 1)));
     }
 
-    /** Defines each variable in a random selection of places, and logs which definition each role and the play see. */
+    /** Covers what the generated plays leave out, because Ansible needs to start Python for it. */
     @Test
-    void givesVariablesTheSamePrecedence() throws Exception {
-        var names = IntStream.range(0, 60).mapToObj(number -> "v" + number).toList();
-        UnaryOperator<String> define = place -> names.stream()
-                .filter(_ -> random.nextInt(6) == 0)
-                .map(name -> name + ": " + place)
-                .collect(Collectors.joining(", ", "{", "}"));
-        var log = appendToLog(
-                names.stream()
-                        .map(name -> name + "={{ " + name + " | default(0) }}")
-                        .collect(Collectors.joining(" ")),
-                0);
-        var files = new LinkedHashMap<String, String>();
-        for (var file : List.of("group_vars/all.yml", "host_vars/a.yml", "file.yml", "included.yml")) {
-            files.put(file, define.apply(file));
-        }
-        for (var role : List.of("first", "second", "dependency", "included")) {
-            files.put("roles/" + role + "/defaults/main.yml", define.apply(role + "-default"));
-            files.put("roles/" + role + "/vars/main.yml", define.apply(role + "-var"));
-            files.put("roles/" + role + "/tasks/main.yml", "- {" + log + "}");
-        }
-        files.put("roles/second/meta/main.yml", "dependencies: [dependency]");
-        for (var file : files.entrySet()) {
-            Files.createDirectories(directory.resolve(file.getKey()).getParent());
-            Files.writeString(directory.resolve(file.getKey()), file.getValue());
-        }
-
-        assertSameLogs(Pattern.compile("@(\\w+)")
-                .matcher("""
-                - hosts: all
+    void givesCommandsTheSameResults() throws Exception {
+        var playbook = """
+                - hosts: a
                   gather_facts: false
-                  vars: @play
-                  vars_files: [file.yml]
-                  pre_tasks: [{LOG}]
-                  roles: [first, {role: second, vars: @call}]
+                  handlers: [{name: handler, debug: {msg: 'a: handler'}}]
                   tasks:
-                    - {block: [{LOG, vars: @task}], vars: @block}
-                    - {include_role: {name: included}, vars: @include}
-                    - include_vars: included.yml
-                    - {LOG, vars: @task}
-                    - set_fact: @fact
-                    - {include_role: {name: included}, vars: @include}
-                    - {LOG}
-                """)
-                .replaceAll(place -> define.apply(place.group(1)))
-                .replace("LOG", log));
-    }
-
-    private void assertSameLogs(String playbook) throws Exception {
-        runAnsible(playbook);
-        for (var host : List.of("a", "b")) {
-            Files.move(directory.resolve(host + ".log"), directory.resolve(host + ".expected"));
-        }
+                    - {command: 'true', args: {creates: /}, register: created, changed_when: created.rc == 0, notify: handler}
+                    - {shell: exit 3, register: failed, ignore_errors: true}
+                    - {command: /missing, register: missing, ignore_errors: true}
+                    - debug: {msg: 'a: {{ created.changed }} {{ created.msg }} {{ created.cmd }} {{ failed.msg }} {{ missing.msg }}'}
+                    - {debug: {msg: 'a: {{ item }}'}, loop: [1, 2, 3], register: previous, when: previous.item | default(0) != 1}
+                """;
         assertThat(apply(playbook).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
-        for (var host : List.of("a", "b")) {
-            assertThat(directory.resolve(host + ".log"))
-                    .as("%s", playbook)
-                    .hasSameTextualContentAs(directory.resolve(host + ".expected"));
-        }
-    }
 
-    /** Returns a task that also prints the host's name. {@code raw} saves Ansible the start of Python. */
-    private String appendToLog(String text, int status) {
-        return "raw: 'echo %s >>%s/{{ inventory_hostname }}.log; echo {{ inventory_hostname }}; exit %d'"
-                .formatted(text, directory, status);
-    }
-
-    private String pick(String... choices) {
-        return choices[random.nextInt(choices.length)];
+        assertThat(messages.stream().map(message -> message.substring(3)))
+                .hasSize(4)
+                .isEqualTo(runAnsible(playbook).stream()
+                        .filter(line -> line.startsWith("a: "))
+                        .toList());
     }
 
     /** Handlers notify later handlers, or the first handler, which notifies none. */
@@ -331,18 +319,21 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
     }
 
     /** Returns the messages that a playbook prints. */
-    private List<String> runAnsible(String playbook) throws IOException, InterruptedException {
-        var binary = run("../../fleet/ansible", "trixie").lines().toList().getLast();
-        var output = run(
+    private List<String> runAnsible(String playbook, String... options) throws IOException, InterruptedException {
+        var binary = System.getProperty("ansible", "");
+        var command = new ArrayList<>(List.of(
                 "env",
                 "LC_ALL=C.UTF-8",
                 "ANSIBLE_HOME=" + directory.resolve("ansible"),
                 "ANSIBLE_PIPELINING=1",
-                binary,
-                "--inventory=a,b",
-                "--connection=local",
+                binary.isEmpty()
+                        ? run("../../fleet/ansible", "trixie").lines().toList().getLast()
+                        : binary,
+                "--inventory=" + directory.resolve("inventory.yml"),
                 "--extra-vars=ansible_python_interpreter={{ansible_playbook_python}}",
-                Files.writeString(directory.resolve("playbook.yml"), playbook).toString());
+                Files.writeString(directory.resolve("playbook.yml"), playbook).toString()));
+        command.addAll(List.of(options));
+        var output = run(command.toArray(String[]::new));
         return Pattern.compile("\"msg\": \"(.*)\"")
                 .matcher(output)
                 .results()

@@ -6,7 +6,11 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.runtime.execute.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIf;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -91,6 +95,112 @@ class PlaybooksTest extends LocalShellsTestBase {
         assertThat(directory.resolve("b")).hasContent("ready 80");
     }
 
+    @Test
+    void refusesMissingFieldOfLoopResult() throws Exception {
+        plan(PLAY + """
+                    - {copy: {content: x, dest: 'DIR/{{ item }}'}, loop: [x], register: copies}
+                    - {debug: {msg: '{{ item.checksum | default(0) }}'}, loop: '{{ copies.results }}'}
+                """);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains("checksum");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void setsEnvironmentOnlyAfterTheSwitchToAnotherUser() throws Exception {
+        succeed(PLAY + """
+                    - shell: echo "$(id -un) $VALUE"; grep -c RUNBOOK_ENV /proc/$$/environ; true
+                      become: true
+                      become_user: daemon
+                      # The loader complains once in each program that gets the variable: sh, id and grep.
+                      environment: {VALUE: a  b, LD_PRELOAD: /missing.so}
+                      args: {chdir: /}
+                      register: result
+                    - assert: {that: ["result.stdout_lines == ['daemon a  b', '0']", result.stderr_lines | length == 3]}
+                """);
+    }
+
+    @Test
+    void givesTheFilesOnTheControllerTheirMode() throws Exception {
+        write("source/tool", "text");
+        assertThat(new ProcessBuilder("tar", "-cf", "archive.tar", "source")
+                        .directory(directory.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+
+        prepare(PLAY + """
+                    - check_mode: false
+                      delegate_to: localhost
+                      block:
+                        - file: {path: DIR/cache, state: directory, mode: 0710}
+                        - unarchive: {src: DIR/archive.tar, dest: DIR/cache, mode: 'u=rwx,go=', extra_opts: [--strip-components=1]}
+                    - copy: {src: DIR/cache/tool, dest: DIR/tool}
+                """).close();
+
+        assertThat(Files.getPosixFilePermissions(directory.resolve("cache")))
+                .isEqualTo(PosixFilePermissions.fromString("rwx--x---"));
+        assertThat(Files.getPosixFilePermissions(directory.resolve("cache/tool")))
+                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
+    @DisabledIf("hasSelinux")
+    void expandsTildeAndIgnoresLabelsWithoutSelinux() throws Exception {
+        var path = "~/" + Path.of(System.getenv("HOME")).toRealPath().relativize(directory.resolve("x"));
+
+        succeed(PLAY + "    - copy: {content: x, dest: '" + path + "', setype: etc_t}");
+
+        assertThat(directory.resolve("x")).hasContent("x");
+    }
+
+    static boolean hasSelinux() {
+        return Files.exists(Path.of("/sys/fs/selinux/enforce"));
+    }
+
+    @Test
+    void failsDuringTheRunIfOnlySomeResultsDefineVariable() throws Exception {
+        var playbook = PLAY + """
+                    - {shell: sh -c 'echo VERSION', register: version}
+                    - {set_fact: {syntax: new}, when: version.stdout == '2'}
+                    - copy: {content: '{{ syntax }}', dest: DIR/x}
+                """;
+
+        assertThat(getFailure(apply(playbook.replace("VERSION", "1"))).summary())
+                .contains("\"syntax\" is undefined");
+        succeed(playbook.replace("VERSION", "2"));
+        assertThat(directory.resolve("x")).hasContent("new");
+    }
+
+    @Test
+    void namesTheLineOfTaskThatNeedsTheOutputOfChange() throws Exception {
+        plan(PLAY + """
+                    - {command: touch DIR/x, register: touched}
+                    - copy: {content: '{{ touched.stdout }}', dest: DIR/y}
+                """);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .extracting(Problem::where)
+                .asString()
+                .contains("runbook.yml:5:");
+    }
+
+    @Test
+    void omitsArgumentThatDependsOnResult() throws Exception {
+        succeed(PLAY + """
+                    - {stat: {path: DIR/missing}, register: old}
+                    - copy: {content: x, dest: DIR/x, mode: '{{ old.stat.mode | default(omit) }}'}
+                """);
+
+        assertThat(directory.resolve("x")).hasContent("x");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             {mount: {path: /mnt, state: mounted}}                    | mount
@@ -103,6 +213,13 @@ class PlaybooksTest extends LocalShellsTestBase {
             {shell: 'true', args: {creates: $DATA/x}}                | $NAME
             {debug: {var: '{{ item }}'}, loop: [1 + 1]}              | computed
             {copy: {content: x, dest: DIR/x}, no_log: true}          | no_log
+            {shell: 'echo {{ expected }}', no_log: true}             | no_log
+            {uri: {url: 'http://localhost/?key=x'}, no_log: true}    | no_log
+            {command: 'true', vars: {ansible_user: daemon}}          | ansible_user
+            {command: 'true', vars: {ansible_connection: ssh}}       | ansible_connection
+            {lineinfle: {path: DIR/x, line: x}}                      | did you mean lineinfile?
+            {command: 'true', register: r, failed_when: r.delta is defined}                    | delta
+            {copy: {content: x, dest: DIR/x}, register: r, changed_when: r.dest is defined} | dest
             """)
     void refusesTaskWithItsLineBeforeAnyChange(String task, String cause) throws Exception {
         assertThat(plan(PLAY + "    - copy: {content: x, dest: DIR/first}\n    - " + task))

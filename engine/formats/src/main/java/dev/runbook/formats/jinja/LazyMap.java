@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A mapping that computes each value on first use, so that an entry that is never read cannot fail a template. */
 public final class LazyMap extends AbstractMap<Object, Object> {
+    /**
+     * The key under which any mapping lists the keys that Ansible's mapping has in addition, or {@code *} for all keys
+     * but those of a skipped task. Reading such a key fails. Unlike a fallback, an entry survives copies and JSON.
+     */
+    public static final String UNAVAILABLE_KEYS = "_unavailable";
+
     private final Set<Object> keys;
     private final Function<Object, Object> loader;
     private final Function<Object, Object> fallback;
@@ -62,6 +69,11 @@ public final class LazyMap extends AbstractMap<Object, Object> {
         Object value = map.get(key);
         if (value != null) {
             return value;
+        }
+        if (map.get(UNAVAILABLE_KEYS) instanceof List<?> names
+                && (names.contains(key)
+                        || (names.contains("*") && !key.toString().matches("skip\\w+|unreachable")))) {
+            throw JinjaException.unsupported("the field \"" + key + "\" of this result");
         }
         return map instanceof LazyMap lazy ? lazy.fallback.apply(key) : createUndefinedEntry(key);
     }

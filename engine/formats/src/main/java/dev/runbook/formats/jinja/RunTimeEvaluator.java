@@ -99,7 +99,11 @@ public record RunTimeEvaluator(Function<RunTimeExpression.ResultField, CommandRe
             var values = new HashMap<>(Values.asMap(
                     JinjaTemplate.parseExpression(YamlDocument.createStringScalar("", expression.constants()))
                             .evaluate(Undefined::of)));
-            values.putAll(readCommandResults(expression));
+            // A result is read when it is used, because the expression may first test whether its step was skipped.
+            values.putAll(expression.results());
+            if (expression.results().keySet().stream().anyMatch(name -> name.endsWith("]"))) {
+                values.putAll(readCommandResults(expression));
+            }
             return evaluation.apply(
                     YamlDocument.createStringScalar("", expression.source()), name -> lookUp(name, values));
         } catch (JinjaException e) {
@@ -108,9 +112,12 @@ public record RunTimeEvaluator(Function<RunTimeExpression.ResultField, CommandRe
     }
 
     /** Looks up a name. A prefix of qualified names, such as {@code steps}, has the rest of them as attributes. */
-    private static Object lookUp(String name, Map<Object, Object> values) {
+    private Object lookUp(String name, Map<Object, Object> values) {
         if (values.keySet().stream().anyMatch(key -> key.toString().startsWith(name + "."))) {
             return Attributes.of(key -> lookUp(name + "." + key, values));
+        }
+        if (values.get(name) instanceof RunTimeExpression.ResultField field) {
+            values.put(name, results.apply(field).getField(field.field()));
         }
         return values.getOrDefault(name, Undefined.of(name));
     }

@@ -19,10 +19,10 @@ import java.util.stream.Stream;
  * fact. Facts are gathered only in that case.
  */
 public final class InventoryIndex {
-    private static final Pattern FACT = Pattern.compile(
-            "\\bansible_(facts|architecture|machine|system|kernel|hostname"
-                    + "|nodename|fqdn|domain|os_family|distribution(_version|_major_version|_release)?|service_mgr|pkg_mgr"
-                    + "|default_ipv[46]|all_ipv4_addresses|memtotal_mb|processor_vcpus|mounts|python_version|selinux|user_id|user_dir|env)\\b");
+    private static final Pattern FACT = Pattern.compile("\\bansible_(facts|architecture|machine|system|kernel|hostname"
+            + "|nodename|fqdn|domain|os_family|distribution(_version|_major_version|_release)?|service_mgr|pkg_mgr"
+            + "|default_ipv[46]|all_ipv4_addresses|memtotal_mb|processor_(vcpus|cores|count|nproc)|userspace_bits|fips|date_time|virtualization_(type|role)"
+            + "|mounts|python_version|selinux|user_id|user_dir|env)\\b");
     private static final Pattern WORD = Pattern.compile("\\w+");
 
     private final Inventory inventory;
