@@ -118,7 +118,8 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
         parameters
                 .enabled()
                 .filter(enabled ->
-                        known.filter(found -> hasEnablement(found, enabled)).isEmpty() || !isBeforeFirstChange(context))
+                        inspected.filter(found -> hasEnablement(found, enabled)).isEmpty()
+                                || !isBeforeFirstChange(context))
                 .ifPresent(enabled ->
                         actions.add(enabled ? 0 : actions.size(), new UnitEnablementAction.SetEnabled(unit, enabled)));
         if (parameters.daemonReload()) {

@@ -201,6 +201,18 @@ class PlaybooksTest extends LocalShellsTestBase {
         assertThat(directory.resolve("x")).hasContent("x");
     }
 
+    @Test
+    void plansNoChangeForConvergedStepWhoseGuardHolds() throws Exception {
+        write("x", "x");
+
+        try (var prepared = prepare(PLAY + """
+                    - {stat: {path: DIR/x}, register: old}
+                    - {copy: {content: x, dest: DIR/x}, when: old.stat.exists}
+                """)) {
+            assertThat(prepared.plan().hasChanges()).isFalse();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             {mount: {path: /mnt, state: mounted}}                    | mount

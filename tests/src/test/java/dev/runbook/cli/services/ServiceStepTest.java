@@ -119,7 +119,7 @@ class ServiceStepTest {
             - service: {name: app-idle, state: stopped, enabled: false}
             - service: {name: app-failed, state: stopped}
             - service: {name: app-masked, state: stopped, enabled: false}
-            - service: {name: app, state: started, enabled: true}
+            - service: {name: app, state: started, enabled: true, daemon_reload: true}
             """;
 
         var converged = host.apply(steps);

@@ -35,7 +35,8 @@ final class GuardPlanner {
         /** The step is not needed. {@code plan} has a check if that rests on something that the run reads again. */
         record Skipped(HostPlan plan) implements Decision {}
 
-        record Open(StepGuard guard, String description) implements Decision {
+        /** The run decides. {@code holdsNow} says that the guard is true for what the hosts have answered. */
+        record Open(StepGuard guard, String description, boolean holdsNow) implements Decision {
             HostPlan applyTo(HostPlan plan) {
                 return plan.actions().isEmpty()
                         ? plan
@@ -94,10 +95,12 @@ final class GuardPlanner {
                 return getResult(name).sample().orElseThrow();
             });
         } catch (NoSuchElementException | JinjaException | IllegalArgumentException onlyTheRunCanTell) {
-            return new Decision.Open(guard, task.description());
+            return new Decision.Open(guard, task.description(), /* holdsNow= */ false);
         }
         if (holds) {
-            return reads.isEmpty() ? new Decision.Runs() : new Decision.Open(guard, task.description());
+            return reads.isEmpty()
+                    ? new Decision.Runs()
+                    : new Decision.Open(guard, task.description(), /* holdsNow= */ true);
         }
         var note = task.description().isEmpty() ? "" : "skipped: this step runs only if " + task.description();
         if (reads.isEmpty()) {
@@ -106,7 +109,7 @@ final class GuardPlanner {
         }
         if (note.isEmpty()) {
             // The step is itself a check.
-            return new Decision.Open(guard, "");
+            return new Decision.Open(guard, "", /* holdsNow= */ false);
         }
         var check = new ControllerEvaluatedAction.Fail(
                 "the step is still not needed",

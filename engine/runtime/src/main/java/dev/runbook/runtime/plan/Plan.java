@@ -26,12 +26,13 @@ public record Plan(RunIdentity run, String runbook, List<PlannedStep> steps, Fac
         return new LinkedHashSet<>(facts.hosts().keySet());
     }
 
-    /** Returns whether any action modifies a host. */
+    /** Returns whether any action modifies a host. As in Ansible, a reload of the unit files alone does not count. */
     public boolean hasChanges() {
         return steps.stream()
                 .flatMap(step -> step.hosts().values().stream())
                 .flatMap(host -> host.actions().stream())
-                .anyMatch(action -> action.changesHostState());
+                .anyMatch(action -> action.changesHostState()
+                        && (action.hasEffectToUndo() || !action.effects().isEmpty()));
     }
 
     /**

@@ -430,10 +430,10 @@ public final class Planner {
                 return commits;
             }
             case GuardPlanner.Decision.Open open -> {
-                // The guard may be what keeps the step from failing, so the host decides. Later steps cannot rely on
-                // the step, and their diffs start from the state before it.
+                // Unless the guard holds now, it may be what keeps the step from failing, so the host decides. Later
+                // steps cannot rely on the step, and their diffs start from the state before it.
                 var before = Objects.requireNonNull(states.get(host));
-                states.put(host, before.withUnpredictableChanges());
+                states.put(host, open.holdsNow() ? before : before.withUnpredictableChanges());
                 var _ = planOnHost(step, index, names, host, scope, plans);
                 plans.computeIfPresent(host, (_, plan) -> open.applyTo(plan));
                 states.put(host, changesHost(plans.get(host)) ? before.withUnpredictableChanges() : before);
