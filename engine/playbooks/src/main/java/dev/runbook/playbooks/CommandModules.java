@@ -223,8 +223,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 "rc",
                 usesShell
                         ? RESULT + ".code"
-                        : "(2 if %1$s.code == 127 and %1$s.stderr.startswith('timeout: ') else %1$s.code)"
-                                .formatted(RESULT));
+                        : "(2 if %1$s.code == 127 and 'timeout: ' in %1$s.stderr else %1$s.code)".formatted(RESULT));
         if (!scope.task.getModule().equals("raw")) {
             fields.put(
                     "msg",

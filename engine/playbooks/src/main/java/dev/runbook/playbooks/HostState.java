@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,9 @@ final class HostState {
 
     /** The facts of modules other than {@code setup}. */
     final Map<String, Object> moduleFacts = new HashMap<>();
+
+    /** The conditions under which each name or topic has been notified since the last flush. */
+    final Map<String, List<Condition>> topics = new LinkedHashMap<>();
 
     /** The conditions under which each handler has been notified. */
     final IdentityHashMap<Task, List<Condition>> notifications = new IdentityHashMap<>();

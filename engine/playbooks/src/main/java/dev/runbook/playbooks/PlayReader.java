@@ -123,8 +123,7 @@ record PlayReader(Expansion expansion, Play play) {
         }
         TaskScope.requireNoneLeft(arguments);
         var entry = Task.filter(parent.own(), "vars"::equals);
-        var node = readRole(
-                name, entry, files, parent, allowsDuplicates, isStatic ? play.roleHandlers : play.includedHandlers);
+        var node = readRole(name, entry, files, parent, allowsDuplicates, play.includedHandlers);
         if (isPublic) {
             play.roles.add(node.role());
         }
@@ -202,10 +201,9 @@ record PlayReader(Expansion expansion, Play play) {
                 inside,
                 handlers);
         required.forEach(each -> dependencies.add(each.role()));
-        // A handler inherits the variables of its role, but neither the condition nor the tags.
-        var forHandlers = inside.withKeys(Task.filter(inside.own(), key -> !key.equals("when") && !key.equals("tags")));
+        // A handler inherits the variables and the condition of its role.
         parts.apply("handlers")
-                .forEach(file -> addHandlers(readTasks(Optional.of(files.read(file)), forHandlers), handlers));
+                .forEach(file -> addHandlers(readTasks(Optional.of(files.read(file)), inside), handlers));
         var tasks = new ArrayList<PlayNode>();
         parts.apply("tasks").forEach(file -> tasks.addAll(readTasks(Optional.of(files.read(file)), inside)));
         return new PlayNode.RoleRun(role, List.copyOf(required), tasks);

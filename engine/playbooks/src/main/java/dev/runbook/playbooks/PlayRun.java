@@ -102,6 +102,8 @@ final class PlayRun {
         var after = reader.readTasks(root.find("post_tasks"), parent);
         PlayReader.addHandlers(reader.readTasks(root.find("handlers"), parent), play.ownHandlers);
         var sizes = scope.findKeyword("serial").map(CommandModules::splitList).orElse(List.of());
+        int roleCount = play.roles.size();
+        int handlerCount = play.includedHandlers.size();
         for (int from = 0, number = 0; from < hosts.size(); number++) {
             int size = sizes.isEmpty()
                     ? hosts.size()
@@ -118,6 +120,11 @@ final class PlayRun {
                     sizes.isEmpty() ? OptionalInt.empty() : OptionalInt.of(size),
                     play.keys.position());
             runSections(batch, List.of(before, tasks, after));
+            // Each batch starts without the roles that a dynamic include has added.
+            play.roles.subList(roleCount, play.roles.size()).clear();
+            play.includedHandlers
+                    .subList(handlerCount, play.includedHandlers.size())
+                    .clear();
         }
     }
 
@@ -142,7 +149,7 @@ final class PlayRun {
             flushHandlers(active);
         }
         for (var host : batch) {
-            Stream.of(host.playVariables, host.notifications, host.finishedRoles)
+            Stream.of(host.playVariables, host.topics, host.notifications, host.finishedRoles)
                     .forEach(Map::clear);
             host.exits.clear();
         }
@@ -336,7 +343,30 @@ final class PlayRun {
         }));
     }
 
+    /** As in Ansible, a task notifies the handlers that exist at the next flush, and a handler those that exist now. */
     private void notifyHandlers(String topic, List<Condition> conditions, HostState host, Task notifier) {
+        if (findHandlers(topic, host).isEmpty()) {
+            throw Refusals.create(
+                            "unknown-handler",
+                            "no handler has the name or the topic \"" + topic + "\"",
+                            "define the handler, or correct the name")
+                    .at(notifier.findInherited("notify").orElseThrow().position());
+        }
+        host.topics.computeIfAbsent(topic, _ -> new ArrayList<>()).addAll(conditions);
+        if (isInHandler) {
+            resolveTopics(host);
+        }
+    }
+
+    private void resolveTopics(HostState host) {
+        host.topics.forEach((topic, conditions) -> findHandlers(topic, host)
+                .forEach(handler -> host.notifications
+                        .computeIfAbsent(handler, _ -> new ArrayList<>())
+                        .addAll(conditions)));
+        host.topics.clear();
+    }
+
+    private List<Task> findHandlers(String topic, HostState host) {
         Optional<Task> byName = Optional.empty();
         var byTopic = new LinkedHashMap<String, Task>();
         for (var handler : play.listHandlers()) {
@@ -354,17 +384,7 @@ final class PlayRun {
                 byTopic.put(name.orElse(handler.own().position().toString()), handler);
             }
         }
-        if (byName.isEmpty() && byTopic.isEmpty()) {
-            throw Refusals.create(
-                            "unknown-handler",
-                            "no handler has the name or the topic \"" + topic + "\"",
-                            "define the handler, or correct the name")
-                    .at(notifier.findInherited("notify").orElseThrow().position());
-        }
-        Stream.concat(byName.stream(), byTopic.values().stream())
-                .forEach(handler -> host.notifications
-                        .computeIfAbsent(handler, _ -> new ArrayList<>())
-                        .addAll(conditions));
+        return Stream.concat(byName.stream(), byTopic.values().stream()).toList();
     }
 
     private static Optional<String> tryEvaluate(TaskScope scope, YamlValue name) {
@@ -381,6 +401,7 @@ final class PlayRun {
             return;
         }
         isInHandler = true;
+        active.keySet().forEach(this::resolveTopics);
         for (var handler : play.listHandlers()) {
             var notified = new LinkedHashMap<HostState, Condition>();
             active.forEach((host, flushes) -> Condition.anyOf(host.notifications.getOrDefault(handler, List.of()))

@@ -22,7 +22,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares playbooks, handlers, host facts and the types of values with ansible-core. The property {@code playbooks} sets the number of generated plays, and {@code ansible} names another ansible-playbook. */
+/** Compares playbooks, handlers, host facts and the types of values with ansible-core. The property {@code playbooks} sets the number of generated plays, {@code plays} selects some by a pattern such as {@code p36_}, and {@code ansible} names another ansible-playbook. */
 @Tag("slow")
 class PlaybookDifferentialTest extends LocalShellsTestBase {
     private static final List<String> TOPICS = List.of("h0", "h1", "h2", "h3", "topic", "role");
@@ -187,6 +187,10 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 Files.writeString(
                         directory.resolve(file.getKey()), file.getValue().replace("DIR", directory.toString()));
             }
+            plays.keySet().removeIf(name -> !name.matches(System.getProperty("plays", ".*")));
+            if (plays.isEmpty()) {
+                continue;
+            }
             int generated = plays.size();
             messages.clear();
             try (var plan = planWithoutRefusedPlays(plays)) {
@@ -239,9 +243,15 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 .collect(Collectors.groupingBy(line -> line.substring(0, line.indexOf('_') + 1)));
     }
 
-    /** Covers what the generated plays leave out, because Ansible needs to start Python for it. */
+    /** Covers what the generated plays leave out or rarely reach. */
     @Test
-    void givesCommandsTheSameResults() throws Exception {
+    void givesCommandsTheSameResultsAndFindsTheSameHandlers() throws Exception {
+        for (var role : List.of("early", "imported", "included")) {
+            Files.writeString(
+                    Files.createDirectories(directory.resolve("roles/" + role + "/handlers"))
+                            .resolve("main.yml"),
+                    "- {listen: handler, name: %1$s, debug: {msg: 'a: %1$s'}}".formatted(role));
+        }
         var playbook = """
                 - hosts: a
                   gather_facts: false
@@ -252,11 +262,14 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                     - {command: /missing, register: missing, ignore_errors: true}
                     - debug: {msg: 'a: {{ created.changed }} {{ created.msg }} {{ created.cmd }} {{ failed.msg }} {{ missing.msg }}'}
                     - {debug: {msg: 'a: {{ item }}'}, loop: [1, 2, 3], register: previous, when: previous.item | default(0) != 1}
+                    - import_role: {name: imported}
+                    - include_role: {name: included}
+                  roles: [{role: early, when: failed is not defined}]
                 """;
         assertThat(apply(playbook).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
 
         assertThat(messages.stream().map(message -> message.substring(3)))
-                .hasSize(4)
+                .hasSize(6)
                 .isEqualTo(runAnsible(playbook).stream()
                         .filter(line -> line.startsWith("a: "))
                         .toList());
