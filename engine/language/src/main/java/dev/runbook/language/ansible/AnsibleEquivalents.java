@@ -20,11 +20,7 @@ public final class AnsibleEquivalents {
         TASK,
         MODULE,
         /** A parameter of a step type, named in the form {@code type.parameter}. */
-        PARAMETER,
-        /** A variable that Ansible defines, such as a fact. */
-        VARIABLE,
-        /** A filter, test or function that only Ansible has. */
-        FILTER
+        PARAMETER
     }
 
     /** A group of Ansible keywords, modules or parameters that have the same suggested replacement. */

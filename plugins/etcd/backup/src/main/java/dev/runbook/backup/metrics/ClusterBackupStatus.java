@@ -19,7 +19,7 @@ public record ClusterBackupStatus(
         checks = List.copyOf(checks);
     }
 
-    /** The newest complete backup, with its stored size in bytes and the time taken to create and store it. */
+    /** The newest complete backup, with its stored size in bytes. */
     public record LatestBackup(BackupName name, long size) {}
 
     Optional<BackupCheckResult> findLastCheck(BackupCheckResult.CheckLevel kind) {
