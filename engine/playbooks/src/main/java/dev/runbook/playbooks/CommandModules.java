@@ -184,9 +184,8 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             requireLiteralArguments(environment);
         }
         if (!environment.isEmpty() && new TaskUser(scope).findOtherUser().isPresent()) {
-            // Variables such as LD_PRELOAD must not reach the programs that still run as root, so they pass through
-            // those
-            // under other names. An argument would show a secret in the process list.
+            // Variables such as LD_PRELOAD must not reach the programs that still run as root, so the variables
+            // get other names until the switch. An argument would show a secret in the process list.
             var script = new StringBuilder();
             for (var name : new TreeSet<>(environment.keySet())) {
                 script.append("export %1$s=\"$RUNBOOK_ENV_%1$s\"; unset RUNBOOK_ENV_%1$s; ".formatted(name));
@@ -196,9 +195,12 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                     .collect(Collectors.toMap(entry -> "RUNBOOK_ENV_" + entry.getKey(), Map.Entry::getValue));
         }
         argv = switchUser(argv);
-        var directory = Optional.of(arguments.takeText("chdir", ""))
+        var directory = Optional.of(requireExpanded(arguments.takeText("chdir", "")))
                 .filter(text -> !text.isEmpty())
                 .or(() -> Optional.of(scope.play.directory.toString()).filter(_ -> new TaskUser(scope).isLocal()));
+        if (directory.orElse("").startsWith("~")) {
+            throw Refusals.unsupported("~ in `chdir`", "write out the path");
+        }
         var creates = requireExpanded(arguments.takeText("creates", ""));
         var removes = requireExpanded(arguments.takeText("removes", ""));
         var action = new RunCommandAction(

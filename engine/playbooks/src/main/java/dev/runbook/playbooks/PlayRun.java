@@ -274,6 +274,13 @@ final class PlayRun {
         }
         boolean runsOnce =
                 scope.findFlag("run_once").orElse(false) && !task.getModule().startsWith("include_");
+        if (runsOnce && active.size() > 1 && !active.firstEntry().getValue().isAlways()) {
+            expansion.reportFailures(task.own(), () -> {
+                throw Refusals.unsupported(
+                        "`run_once` on a task that the first host may not reach",
+                        "select the host with `when` instead");
+            });
+        }
         var runs = new LinkedHashMap<HostState, TaskRun>();
         active.forEach((host, condition) -> {
             if (!runsOnce || runs.isEmpty()) {

@@ -142,7 +142,10 @@ public final class Playbooks {
                                 .root())
                         : FreeForm.parse(YamlDocument.createStringScalar(argument.origin(), text), false);
         // The inventory has the connection variables, and hides the passwords among them.
-        values.keySet().removeIf(name -> name.startsWith("ansible_"));
+        values.keySet()
+                .removeIf(TaskEvaluator.CONNECTION_VARIABLE
+                        .asMatchPredicate()
+                        .or(name -> name.matches("ansible_.*pass.*")));
         expansion.extraVariables.putAll(values);
     }
 

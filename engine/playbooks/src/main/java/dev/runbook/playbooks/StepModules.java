@@ -65,6 +65,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                         .orElseThrow(() -> JinjaException.of(JinjaException.Kind.INVALID, problems.getFirst())));
         var otherUser = new TaskUser(scope).findOtherUser();
         boolean hasPlainText = module.equals("template")
+                || (module.equals("copy") && values.containsKey("src") && !isRemote)
                 || Stream.of("content", "line", "block", "replace", "password", "body")
                         .anyMatch(name -> values.get(name) instanceof String)
                 || (values.get("url") instanceof String url && url.matches(".*[@?].*"))
@@ -74,6 +75,11 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
             throw Refusals.unsupported(
                     "`no_log` on a task whose text the plan would show",
                     "encrypt the secret variables with Ansible Vault, and remove `no_log`");
+        }
+        if (hasPlainText && !scope.findFlag("diff").orElse(true)) {
+            throw Refusals.unsupported(
+                    "`diff: false` on a task whose text the plan would show",
+                    "encrypt the secret variables with Ansible Vault, and remove `diff`");
         }
         if (type.outputs().stream().anyMatch(StepOutputDeclaration::atRunTime)) {
             if (otherUser.isPresent()

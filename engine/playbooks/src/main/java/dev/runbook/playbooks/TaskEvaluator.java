@@ -32,17 +32,21 @@ record TaskEvaluator(TaskScope scope) {
             "async", "0",
             "check_mode", "(?i)false|no|0",
             "delegate_facts", "(?i)false|no|0",
+            "throttle", "0",
             "become_exe", "",
+            "become_flags", "",
             "remote_user", "",
             "port", "",
             "connection", "");
+
+    private static final String HIDDEN_FAILURE = "the task failed, and `no_log` hides its message";
 
     /** The modules for which no step type stands. */
     private static final List<String> OWN_MODULES = List.of("""
             set_fact assert debug fail include_tasks include_role include_vars import_tasks import_role meta setup \
             command shell raw stat slurp find package_facts service_facts getent""".split(" ", -1));
 
-    private static final Pattern CONNECTION_VARIABLE = Pattern.compile("ansible_(connection|shell_(type|executable)"
+    static final Pattern CONNECTION_VARIABLE = Pattern.compile("ansible_(connection|shell_(type|executable)"
             + "|(ssh_)?(host|port|user|pass(word)?|private_key\\w*|host_key_checking)|ssh_(\\w*args|executable)"
             + "|(become|sudo)_(method|exe|flags|pass(word)?)|sudo_user)");
 
@@ -105,7 +109,9 @@ record TaskEvaluator(TaskScope scope) {
                 .ifPresent(value -> {
                     throw Refusals.unsupported(
                                     "`" + keyword + ": " + value + "`",
-                                    "remove the keyword. Set the connection, its user and its port in the inventory")
+                                    keyword.equals("throttle")
+                                            ? "set `serial` on the play instead"
+                                            : "remove the keyword. Set the connection, its user and its port in the inventory")
                             .at(scope.task.findInherited(keyword).orElseThrow().position());
                 }));
     }
@@ -211,7 +217,8 @@ record TaskEvaluator(TaskScope scope) {
                 var message = Optional.ofNullable(arguments.getOrDefault("fail_msg", arguments.get("msg")))
                         .flatMap(scope::evaluateArgument)
                         .orElse("`" + String.valueOf(condition.toJavaValue()).strip() + "` is false");
-                return new Outcome.Failure(scope.expansion.branches.toMessage(message));
+                return new Outcome.Failure(scope.expansion.branches.toMessage(
+                        scope.findFlag("no_log").orElse(false) ? HIDDEN_FAILURE : message));
             }
         }
         return new Outcome.Passed();
@@ -225,6 +232,9 @@ record TaskEvaluator(TaskScope scope) {
                 && (scope.findFlag("no_log").orElse(false)
                         || !find.apply("verbosity").orElse(0L).toString().equals("0"))) {
             return new Outcome.Passed();
+        }
+        if (scope.findFlag("no_log").orElse(false)) {
+            return new Outcome.Failure(RunTimeText.of(HIDDEN_FAILURE));
         }
         var message = find.apply("var")
                 .map(name -> {

@@ -338,6 +338,8 @@ final class TaskScope {
         task.listInherited("module_defaults")
                 .forEach(value -> Task.readVariables(Optional.of(value)).forEach((name, values) -> {
                     if (name.replaceFirst(".*\\.", "").equals(module)) {
+                        // As in Ansible, an inner entry replaces the outer one.
+                        arguments.clear();
                         arguments.putAll(Task.readVariables(Optional.of((YamlValue) values)));
                     }
                 }));

@@ -110,6 +110,46 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void replacesOuterModuleDefaults() throws Exception {
+        succeed(PLAY + """
+                    - module_defaults: {copy: {force: false}}
+                      block:
+                        - copy: {content: old, dest: DIR/x}
+                        - {copy: {dest: DIR/x}, module_defaults: {copy: {content: new}}}
+                """);
+
+        assertThat(directory.resolve("x")).hasContent("new");
+    }
+
+    @Test
+    void hidesMessageOfFailureWithNoLog() throws Exception {
+        var result = apply(PLAY + """
+                    - {command: 'true', register: first}
+                    - {fail: {msg: tiger-lily}, no_log: true, when: first.rc == 0}
+                """);
+
+        assertThat(result.outcome().toString()).contains("hides its message").doesNotContain("tiger-lily");
+    }
+
+    @Test
+    void refusesRunOnceThatFirstHostMayNotReach() throws Exception {
+        write("once.yml", "- {command: 'true', run_once: true}");
+        plan("""
+                - hosts: all
+                  gather_facts: false
+                  tasks:
+                    - {stat: {path: 'DIR/{{ inventory_hostname }}'}, register: found}
+                    - {include_tasks: once.yml, when: not found.stat.exists}
+                """);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains("run_once");
+    }
+
+    @Test
     @EnabledIfSystemProperty(named = "user.name", matches = "root")
     void setsEnvironmentOnlyAfterTheSwitchToAnotherUser() throws Exception {
         succeed(PLAY + """
@@ -230,6 +270,11 @@ class PlaybooksTest extends LocalShellsTestBase {
             {command: 'true', vars: {ansible_user: daemon}}          | ansible_user
             {command: 'true', vars: {ansible_connection: ssh}}       | ansible_connection
             {lineinfle: {path: DIR/x, line: x}}                      | did you mean lineinfile?
+            {command: 'true', throttle: 1}                                                     | serial
+            {command: 'true', become_flags: -i}                                                | become_flags
+            {command: 'true', args: {chdir: '~'}}                                              | ~
+            {copy: {src: runbook.yml, dest: DIR/x}, no_log: true}                              | no_log
+            {copy: {content: x, dest: DIR/x}, diff: false}                                     | diff: false
             {command: 'true', register: r, failed_when: r.delta is defined}                    | delta
             {copy: {content: x, dest: DIR/x}, register: r, changed_when: r.dest is defined} | dest
             """)
