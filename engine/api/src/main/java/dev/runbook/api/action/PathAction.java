@@ -11,7 +11,6 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -407,7 +406,9 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
             try {
                 var text = edit.charset().newDecoder().decode(ByteBuffer.wrap(content));
                 var result = edit.charset().newEncoder().encode(CharBuffer.wrap(edit.apply(text.toString(), revealed)));
-                return Arrays.copyOf(result.array(), result.limit());
+                var bytes = new byte[result.remaining()];
+                result.get(bytes);
+                return bytes;
             } catch (CharacterCodingException e) {
                 throw new IllegalArgumentException("the file or its new text is not valid " + edit.charset(), e);
             } catch (RuntimeException | StackOverflowError e) {

@@ -49,6 +49,8 @@ public final class RestorePreflightErrors {
     public static Optional<Problem> checkSnapshotVersion(String host, SnapshotFacts snapshot, EtcdVersion member) {
         return snapshot.storageVersion()
                 .or(snapshot::clusterVersion)
+                // A new cluster records this version until every member has answered once (seen with etcd 3.5.16).
+                .filter(version -> !version.equals("3.0.0"))
                 .flatMap(EtcdVersion::find)
                 .filter(written -> !written.hasSameMinorVersion(member))
                 .map(written -> written.isOneMinorVersionBefore(member)

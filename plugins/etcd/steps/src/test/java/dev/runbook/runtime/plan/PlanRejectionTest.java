@@ -246,6 +246,8 @@ class PlanRejectionTest {
                 .containsOnly("snapshot-version-mismatch");
         assertThat(codesForRestore(Map.of("clusterVersion", Optional.of("3.3.0"))))
                 .containsOnly("snapshot-version-mismatch");
+        assertThat(codesForRestore(Map.of("clusterVersion", Optional.of("3.0.0"))))
+                .isEmpty();
         assertThat(codesForRestore(Map.of("clusterVersion", Optional.of("3.4.0"))))
                 .containsOnly("snapshot-version-older");
         assertThat(codesForSnapshotLeftovers(Optional.of("3.4.0"), false, List.of(), List.of()))
