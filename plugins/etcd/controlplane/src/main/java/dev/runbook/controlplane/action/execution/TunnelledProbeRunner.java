@@ -14,7 +14,7 @@ record TunnelledProbeRunner(
         MemberProbes probes, ApiServerProbes https, PeerPortProbe peers, EncryptionProbes encryption) {
     TunnelledProbeRunner(TunnelledMemberConnector members) {
         this(
-                new MemberProbes(members::open),
+                new MemberProbes(members),
                 new ApiServerProbes(new HttpsProbe(members.node()), members),
                 new PeerPortProbe(members.node()),
                 new EncryptionProbes(members.node()));
