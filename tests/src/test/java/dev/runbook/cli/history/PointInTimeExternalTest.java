@@ -76,7 +76,8 @@ class PointInTimeExternalTest {
                         + " && ip rule add priority 5 ipproto 6 dport 2379 prohibit")
                 .requireSuccess("block the client port");
         try {
-            shell.runRejected("runbook plan restore HOSTS -e snapshot=store -e until=latest", "cluster-accepts-writes");
+            shell.runRejected(
+                    "runbook apply restore HOSTS -e snapshot=store -e until=latest", "cluster-accepts-writes");
         } finally {
             leader.exec("ip rule del priority 5 && ip rule add priority 0 lookup local && ip rule del priority 10")
                     .requireSuccess("open the client port");
