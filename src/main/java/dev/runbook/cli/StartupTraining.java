@@ -80,7 +80,7 @@ public final class StartupTraining {
             try {
                 Class.forName(name, false, StartupTraining.class.getClassLoader());
             } catch (ClassNotFoundException | LinkageError e) {
-                // The list may come from another platform or from older libraries.
+                // startup-classes.txt may name a class that this platform or library version lacks.
                 System.err.println("not cached: " + e);
             }
         }

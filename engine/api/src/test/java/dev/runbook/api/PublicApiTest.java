@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Keeps the API small, and compatible with the plugins that were built for its version. */
 class PublicApiTest {
-    /** The public classes without their code. See docs/maintainers/releases.md. */
+    /** A jar with the signatures of the public API, which japicmp compares with. See docs/maintainers/releases.md. */
     private static final Path BASELINE = Path.of("src/test/resources/api-" + Plugin.API_VERSION + ".jar");
 
     @TempDir

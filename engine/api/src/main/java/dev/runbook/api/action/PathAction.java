@@ -86,7 +86,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
         return create(path, new WorkFile()).retainingOriginalAt(workPath);
     }
 
-    /** An empty name at the end of a path must not turn the change of one entry into that of its directory. */
+    /** Rejects a path such as {@code /sites/}. An empty variable at its end would otherwise select the whole directory. */
     private static String requireName(String path) {
         if (path.matches("(?s).*/\\.{0,2}")) {
             throw new IllegalArgumentException(

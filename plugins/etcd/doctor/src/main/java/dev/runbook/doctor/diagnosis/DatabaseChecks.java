@@ -231,8 +231,7 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 sequence,
                 "keys that only this member has are lost, but its old files are kept",
                 premises)));
-        // Members that restarted with empty data directories also agree with each other, so the minority may have the
-        // data.
+        // Members that restarted without data also agree with each other, so the minority may have the right data.
         if (members.isAhead(blamed.get().host(), others.getFirst())) {
             steps.addFirst(new MemberStateChecks(cluster, commands, blamed.get())
                     .buildKeepDataStep()
