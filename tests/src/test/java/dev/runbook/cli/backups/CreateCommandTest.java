@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import static dev.runbook.LocalPorts.freePort;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
@@ -7,9 +8,6 @@ import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SampleStore;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -66,12 +64,6 @@ class CreateCommandTest {
     @AfterEach
     void stopEtcd() {
         etcd.ifPresent(process -> process.destroyForcibly().onExit().join());
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     /** Runs etcdctl, and retries until etcd is ready. */

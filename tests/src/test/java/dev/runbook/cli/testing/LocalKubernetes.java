@@ -1,7 +1,8 @@
 package dev.runbook.cli.testing;
 
+import static dev.runbook.LocalPorts.freePort;
+
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,12 +20,6 @@ public final class LocalKubernetes implements AutoCloseable {
 
     public LocalKubernetes(Path directory) throws IOException {
         this.directory = Files.createDirectories(directory);
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     public void start(String... apiServerFlags) throws IOException {

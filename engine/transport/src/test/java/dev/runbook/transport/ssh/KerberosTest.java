@@ -3,13 +3,12 @@ package dev.runbook.transport.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.LocalBinaries;
+import dev.runbook.LocalPorts;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.formats.ssh.HostConnectionConfig.SshConnection.SshClientType;
 import dev.runbook.transport.shell.wire.ProcessTermination;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,10 +69,7 @@ class KerberosTest {
     @Test
     void authenticatesWithKerberosTicketOnly() throws Exception {
         LocalBinaries.require("krb5kdc", "kdb5_util", "kadmin.local", "kinit");
-        int port;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = LocalPorts.freePort();
         Files.writeString(directory.resolve("krb5.conf"), """
             [libdefaults]
              default_realm = TEST

@@ -2,6 +2,7 @@ package dev.runbook.transport.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.LocalPorts;
 import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.shell.TestWaits;
 import dev.runbook.transport.shell.wire.HostTransport;
@@ -105,10 +106,7 @@ class SshTunnelTest {
 
     @Test
     void reportsRefusedConnectionAndRetriesOnNextUse() throws Exception {
-        int port;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = LocalPorts.freePort();
         var tunnel = transport.openTunnel("127.0.0.1", port);
         try (var socket = connectThrough(tunnel)) {
             assertThat(socket.getInputStream().read()).isNegative();

@@ -1,6 +1,7 @@
 package dev.runbook.transport.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import dev.runbook.LocalBinaries;
 import dev.runbook.LocalPorts;
@@ -8,9 +9,6 @@ import dev.runbook.api.model.SensitiveString;
 import dev.runbook.formats.ssh.HostConnectionConfig;
 import dev.runbook.transport.shell.TestWaits;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,17 +76,16 @@ public final class TestSshd implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile())
                 .start();
-        TestWaits.waitUntil(this::isListening);
+        TestWaits.waitUntil(() -> isListening(process));
         return process;
     }
 
-    private boolean isListening() {
-        try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 500);
-            return true;
-        } catch (IOException notYet) {
-            return false;
-        }
+    /** Reads the log, because a test connection could also be accepted by another process, and makes sshd fork. */
+    private boolean isListening(Process process) {
+        var alive = process.isAlive();
+        var log = contentOf(directory.resolve("log").toFile());
+        assertThat(alive).as("sshd is running; its log:%n%s", log).isTrue();
+        return log.contains("Server listening on");
     }
 
     static void generateKey(Path path, String type, String passphrase, String... extraArguments) throws IOException {
@@ -143,6 +140,8 @@ public final class TestSshd implements AutoCloseable {
                 .onExit()
                 .orTimeout(5, java.util.concurrent.TimeUnit.SECONDS)
                 .join();
+        // A child that sshd has just forked still holds the listening socket.
+        TestWaits.waitUntil(() -> LocalPorts.isFree(port));
     }
 
     void restart() throws IOException {

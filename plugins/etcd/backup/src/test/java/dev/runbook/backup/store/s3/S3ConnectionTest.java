@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.runbook.LocalPorts;
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.StoreContractTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -53,10 +53,7 @@ class S3ConnectionTest {
 
     @Test
     void includesAddressOfUnreachableServerInErrorMessage() throws Exception {
-        int port;
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = LocalPorts.freePort();
         assertThat(assertUnreachable("http://127.0.0.1:" + port))
                 .hasMessageContaining("cannot connect to http://127.0.0.1:" + port);
         assertThat(assertUnreachable("http://no-such-host.invalid")).hasMessageContaining("no-such-host.invalid");
