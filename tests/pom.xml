@@ -142,6 +142,12 @@
         </dependency>
         <dependency>
           <groupId>dev.runbook</groupId>
+          <artifactId>runbook-api</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.runbook</groupId>
           <artifactId>runbook-cli</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
