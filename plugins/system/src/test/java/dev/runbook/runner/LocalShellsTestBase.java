@@ -44,6 +44,7 @@ abstract class LocalShellsTestBase {
     final List<RunbookLoadRequest.InputArgument> extraVariables = new ArrayList<>();
     final Set<String> unreachableHosts = ConcurrentHashMap.newKeySet();
     boolean isProbeExecutionAllowed = true;
+    boolean isOneMachine;
     Engine engine;
 
     /** The number of scripts that the hosts have received. Each script is one round trip. */
@@ -82,7 +83,9 @@ abstract class LocalShellsTestBase {
         var nodes = new LinkedHashMap<String, Node>();
         for (var host : hosts) {
             var settings = DefaultHostConnector.withDefaults(directory)
-                    .withRunDirectory(directory.resolve("host-" + host.name()).toString())
+                    .withRunDirectory(directory
+                            .resolve("host-" + (isOneMachine ? "a" : host.name()))
+                            .toString())
                     .shell();
             nodes.put(
                     host.name(),

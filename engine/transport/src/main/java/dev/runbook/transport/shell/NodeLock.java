@@ -41,7 +41,8 @@ record NodeLock(String host, RemoteShellSession shell) {
         var since = claim.since().toString();
         var epoch = Long.toString(claim.epoch());
         var words = new ArrayList<>(List.of(
-                "rb_acquire_lock",
+                "rb_acquire_lock_as",
+                host,
                 claim.run(),
                 epoch,
                 requireSingleLine(claim.owner()),
@@ -51,6 +52,12 @@ record NodeLock(String host, RemoteShellSession shell) {
         var outcome = callShellFunction(words, TIMEOUT);
         if (outcome.findMarker("ended").isPresent()) {
             return new NodeLockResult.EndedRun();
+        }
+        var alias = outcome.findMarker("alias");
+        if (alias.isPresent()) {
+            throw new NodeUnreachableException(
+                    host + " and " + alias.get().text().strip() + " are the same machine",
+                    "correct the inventory, or use --limit to run on one of these names at a time");
         }
         var held = outcome.findMarker("held");
         if (held.isPresent()) {

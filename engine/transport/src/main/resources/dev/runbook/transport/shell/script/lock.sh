@@ -78,6 +78,7 @@ rb_acquire_free_lock() { # run epoch owner since records [name text]
     # once the lock exists. If two runs rename at the same time, the second rename fails because the target directory is
     # not empty.
     mkdir -p -- "$rb_new_lock" &&
+        rb_claim_run_directory "$1" "$2" &&
         { [ -e "$rb_root/runs/$1/inflight" ] || rb_create_run_files "$1" "$5"; } &&
         rb_write_holder "$rb_new_lock/owner" "$@" &&
         rb_write_shell "$rb_new_lock" &&
@@ -102,6 +103,22 @@ rb_report_lock_holder() {
     printf '%s\n' "$rb_holder" "$rb_holder_epoch" "$rb_holder_owner" "$rb_holder_since" >&4
     rb_print_mark held
     exit 0
+}
+
+# Two inventory names for one machine would share the journal of a run, and replace each other's undo records.
+rb_claim_run_directory() { # run epoch
+    [ "$2" = 1 ] || return 0
+    ! ln -sT -- "$rb_inventory_name" "$rb_root/runs/$1/name" 2>/dev/null || return 0
+    rb_other_name=$(readlink -- "$rb_root/runs/$1/name") || return 0
+    [ "$rb_other_name" != "$rb_inventory_name" ] || return 0
+    rb_send_message alias "$rb_other_name"
+    exit 0
+}
+
+rb_acquire_lock_as() { # inventory-name run epoch owner since records [name text]
+    rb_inventory_name=$1
+    shift
+    rb_acquire_lock "$@"
 }
 
 # Acquires the lock on this node. If a text is given, also stores the text in the run directory.
@@ -133,6 +150,7 @@ rb_acquire_lock() { # run epoch owner since records [name text]
     [ "$rb_holder" = "$1" ] || rb_report_lock_holder
     if [ "$rb_holder_epoch" = "$2" ]; then
         [ "$rb_holder_owner" = "$3" ] || rb_report_lock_holder
+        rb_claim_run_directory "$1" "$2"
         rb_write_shell "$rb_root/lock"
         return 0
     fi
