@@ -58,7 +58,7 @@ final class Expansion {
     private final HostReader reader;
     private final Map<String, HostState> states = new HashMap<>();
     private final Map<String, Map<String, Object>> facts = new HashMap<>();
-    private final Map<String, List<String>> users = new HashMap<>();
+    private final Map<List<String>, Optional<List<String>>> answers = new HashMap<>();
     private final Set<RunCommandAction> prefetched = new HashSet<>();
     private final Set<List<Object>> reported = new HashSet<>();
     private int failures;
@@ -140,17 +140,27 @@ final class Expansion {
 
     /** Returns the user of a host's connection, followed by the user who has logged in. */
     List<String> getUsers(InventoryHost host) {
-        return users.computeIfAbsent(host.name(), _ -> {
-            var action = new RunCommandAction(
-                            List.of("sh", "-c", "id -un && printf %s \"${SUDO_USER:-$(id -un)}\""),
-                            Optional.empty(),
-                            Duration.ofSeconds(30),
-                            new CommandSideEffect.NoSideEffect())
-                    .withOptions(CommandOptions.of(Map.of(), List.of(0)));
-            return read(host, action)
-                    .map(result -> result.stdout().lines().toList())
-                    .orElse(List.of("root", "root"));
-        });
+        return query(host, "id -un && printf %s \"${SUDO_USER:-$(id -un)}\"", "sh")
+                .orElse(List.of("root", "root"));
+    }
+
+    String getHome(InventoryHost host, String user) {
+        return query(host, "getent passwd \"$0\" | cut -d : -f 6", user)
+                .flatMap(lines -> lines.stream().findFirst())
+                .orElseThrow(() -> Branches.createUnknownValueError("the home directory of " + user));
+    }
+
+    /** Returns the lines that a read-only script prints. It runs once for each host and value of {@code $0}. */
+    private Optional<List<String>> query(InventoryHost host, String script, String argument) {
+        var action = new RunCommandAction(
+                        List.of("sh", "-c", script, argument),
+                        Optional.empty(),
+                        Duration.ofSeconds(30),
+                        new CommandSideEffect.NoSideEffect())
+                .withOptions(CommandOptions.of(Map.of(), List.of(0)));
+        return answers.computeIfAbsent(
+                List.of(host.name(), script, argument),
+                _ -> read(host, action).map(result -> result.stdout().lines().toList()));
     }
 
     Optional<CommandResult> read(InventoryHost host, RunCommandAction action) {

@@ -114,16 +114,17 @@ record PlayReader(Expansion expansion, Play play) {
 
     /** Reads the role of an {@code include_role} or {@code import_role} task. */
     PlayNode.RoleRun readIncludedRole(ModuleArguments arguments, Task parent, boolean isStatic) {
-        var name = arguments.alias("name", "role").ignore("rolespec_validate").takeText("name");
+        var name = arguments.alias("name", "role").takeText("name");
         boolean isPublic = arguments.takeFlag("public", isStatic);
         boolean allowsDuplicates = arguments.takeFlag("allow_duplicates", true);
         var files = new HashMap<String, String>();
         for (var part : List.of("tasks", "vars", "defaults", "handlers")) {
             arguments.take(part + "_from").ifPresent(file -> files.put(part, file.toString()));
         }
+        boolean validates = arguments.takeFlag("rolespec_validate", true);
         TaskScope.requireNoneLeft(arguments);
         var entry = Task.filter(parent.own(), "vars"::equals);
-        var node = readRole(name, entry, files, parent, allowsDuplicates, play.includedHandlers);
+        var node = readRole(name, entry, files, parent, allowsDuplicates, validates, play.includedHandlers);
         if (isPublic) {
             play.roles.add(node.role());
         }
@@ -147,6 +148,7 @@ record PlayReader(Expansion expansion, Play play) {
                         Map.of(),
                         task,
                         false,
+                        true,
                         handlers));
             });
         }
@@ -159,6 +161,7 @@ record PlayReader(Expansion expansion, Play play) {
             Map<String, String> from,
             Task parent,
             boolean allowsDuplicates,
+            boolean validates,
             List<Task> handlers) {
         var files = expansion.files;
         var directory = files.locateRole(name, parent.findRole(), play);
@@ -205,6 +208,11 @@ record PlayReader(Expansion expansion, Play play) {
         parts.apply("handlers")
                 .forEach(file -> addHandlers(readTasks(Optional.of(files.read(file)), inside), handlers));
         var tasks = new ArrayList<PlayNode>();
+        if (validates) {
+            meta.putAll(files.readVariables(files.listRoleFiles(directory.resolve("meta"), "argument_specs")));
+            ArgumentSpecs.createTask(meta, from.getOrDefault("tasks", "main"))
+                    .ifPresent(keys -> tasks.add(new PlayNode.Single(inside.createChild(keys))));
+        }
         parts.apply("tasks").forEach(file -> tasks.addAll(readTasks(Optional.of(files.read(file)), inside)));
         return new PlayNode.RoleRun(role, List.copyOf(required), tasks);
     }

@@ -96,6 +96,9 @@ final class PlayRun {
         var roles = reader.readRoles(root.find("roles"), parent, play.roleHandlers);
         roles.forEach(node -> play.roles.add(node.role()));
         hosts.forEach(this::loadPlayVariables);
+        if (gathers) {
+            hosts.forEach(host -> gatherFacts(root, host));
+        }
         var before = reader.readTasks(root.find("pre_tasks"), parent);
         var tasks = new ArrayList<PlayNode>(roles);
         tasks.addAll(reader.readTasks(root.find("tasks"), parent));
@@ -189,6 +192,14 @@ final class PlayRun {
                 host.playVariables.putAll(files.readVariables(List.of(path)));
             });
         }
+    }
+
+    private void gatherFacts(Task task, HostState host) {
+        host.hasFacts = true;
+        expansion.reportFailures(
+                task.own(),
+                () -> host.factUser =
+                        new TaskUser(new TaskScope(expansion, play, task, host, Map.of())).findOtherUser());
     }
 
     private void run(List<PlayNode> nodes, Map<HostState, Condition> active) {
@@ -294,11 +305,11 @@ final class PlayRun {
             }
         });
         expansion.writer.flush(task.getCall().key());
-        runMetaActions(runs);
+        runMetaActions(task, runs);
         runInclusions(task, runs);
     }
 
-    private void runMetaActions(Map<HostState, TaskRun> runs) {
+    private void runMetaActions(Task task, Map<HostState, TaskRun> runs) {
         var flushing = new LinkedHashMap<HostState, Condition>();
         runs.forEach((host, run) -> run.metaActions.forEach((action, condition) -> {
             switch (action) {
@@ -310,7 +321,7 @@ final class PlayRun {
                                     .equals(runs.keySet().iterator().next().name()))
                             .flatMap(name -> expansion.inventory.findHost(name).stream())
                             .forEach(other -> expansion.getState(other).exits.add(condition));
-                case "setup" -> host.hasFacts = true;
+                case "setup" -> gatherFacts(task, host);
                 case "noop", "reset_connection", "clear_host_errors" -> {}
                 default -> throw Refusals.unsupported("`meta: " + action + "`", "use `when` to skip tasks or hosts");
             }

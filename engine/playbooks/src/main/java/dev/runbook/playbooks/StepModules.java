@@ -164,7 +164,8 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         }
         var variables = scope.with(Map.of("template_path", name, "template_fullpath", path.toString()));
         return new RenderedTemplate(
-                String.valueOf(path.getFileName()), files.readTemplate(path).render(variables::lookUp));
+                String.valueOf(path.getFileName()),
+                TaskScope.requireNoPartialResult(files.readTemplate(path).render(variables::lookUp)));
     }
 
     /** Converts a value as Ansible's argument validation does. */

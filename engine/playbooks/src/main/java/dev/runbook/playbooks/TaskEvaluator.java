@@ -130,6 +130,9 @@ record TaskEvaluator(TaskScope scope) {
             case "assert" -> {
                 return checkAssertion();
             }
+            case ArgumentSpecs.MODULE -> {
+                return new ArgumentSpecs(scope).check();
+            }
             case "debug", "fail" -> {
                 return createMessage(module.equals("fail"));
             }

@@ -251,6 +251,15 @@ final class TaskRun {
             }
         }
         applyKeywords(result, condition, locals);
+        // A condition such as `result is succeeded` only asks for another attempt where the run rolls back instead.
+        task.find("until")
+                .filter(until -> !evaluateFlag(until, result, condition, locals).equals(true))
+                .ifPresent(until -> {
+                    throw Refusals.unsupported(
+                                    "repeating " + task.getModule() + " until this condition holds",
+                                    "wait in a `command` or `wait_for` task instead")
+                            .at(until.position());
+                });
         finish(result, evaluation, condition, failureText);
         return result;
     }

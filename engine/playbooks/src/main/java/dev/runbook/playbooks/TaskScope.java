@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,6 +37,8 @@ import java.util.stream.Stream;
 final class TaskScope {
     /** The value of {@code omit}. It is random, so that data from a host cannot remove an argument. */
     private static final String OMIT = "__omit_" + UUID.randomUUID();
+
+    private static final Pattern PARTIAL_RESULT = Pattern.compile("(?<![\\w./-])" + LazyMap.UNAVAILABLE_KEYS + "\\b");
 
     final Expansion expansion;
     final Play play;
@@ -124,9 +127,17 @@ final class TaskScope {
         return state.hasFacts
                         && !state.host.vars().containsKey(name)
                         && findFallback(name).isEmpty()
-                ? Optional.ofNullable(expansion.getFacts(state, play).get(fact))
-                        .map(value -> markIncomplete(name, value))
+                ? findGatheredFact(fact).map(value -> markIncomplete(name, value))
                 : Optional.empty();
+    }
+
+    private Optional<Object> findGatheredFact(String name) {
+        if (state.factUser.isEmpty() || !name.matches("user_id|user_dir|env")) {
+            return Optional.ofNullable(expansion.getFacts(state, play).get(name));
+        }
+        var user = state.factUser.get();
+        var home = expansion.getHome(state.host, user);
+        return Optional.of(name.equals("user_id") ? user : name.equals("user_dir") ? home : Map.of("HOME", home));
     }
 
     /** Ansible gathers more facts, so a missing key does not mean that a fact is undefined. */
@@ -368,7 +379,18 @@ final class TaskScope {
                 evaluateArgument(argument).flatMap(TaskScope::resolveNow).ifPresent(value -> values.put(name, value));
             }
         });
+        if (!task.getModule().startsWith("include_")) {
+            requireNoPartialResult(values);
+        }
         return new ModuleArguments(values, new HashSet<>(state.moduleFlags));
+    }
+
+    /** Refuses a value that contains the whole result of a task, if that lacks some of Ansible's fields. */
+    static <T> T requireNoPartialResult(T value) {
+        if (PARTIAL_RESULT.matcher(String.valueOf(value)).find()) {
+            throw Refusals.unsupported("using the whole result of a task", "select the fields that you need");
+        }
+        return value;
     }
 
     static void requireNoneLeft(ModuleArguments arguments) {

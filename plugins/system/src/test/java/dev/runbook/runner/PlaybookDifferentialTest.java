@@ -275,6 +275,41 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                         .toList());
     }
 
+    @Test
+    void acceptsTheSameArgumentsOfRole() throws Exception {
+        Files.writeString(
+                Files.createDirectories(directory.resolve("roles/app/meta")).resolve("argument_specs.yml"), """
+                argument_specs:
+                  main:
+                    options:
+                      needed: {required: true}
+                      count: {type: int}
+                      flag: {type: bool}
+                      mode: {choices: ['yes', fast, '2']}
+                      ports: {type: list, elements: int, choices: '{{ [80, 443] }}'}
+                      users: {type: list, elements: dict, options: {name: {required: true}}}
+                """);
+        var plays = new StringBuilder("- hosts: a\n  gather_facts: false\n  tasks:\n");
+        var cases = """
+                needed: x | other: x | count: '7' | count: seven | count: 1.5 | flag: 'no' | flag: maybe | mode: yes | mode: 2 \
+                | mode: slow | ports: 80 | ports: ['443'] | ports: [80, 22] | ports: {a: 1} | users: [name: x] | users: [{}] \
+                | users: [x] | count: null""".split("\\|", -1);
+        for (int number = 0; number < cases.length; number++) {
+            plays.append("""
+                    - block: [{include_role: {name: app}, vars: {%s%s}}, debug: {msg: 'a: %d accepted'}]
+                      rescue: [debug: {msg: 'a: %3$d rejected'}]
+                    """.formatted(number < 2 ? "" : "needed: x,", cases[number], number)
+                    .indent(4));
+        }
+
+        assertThat(apply(plays.toString()).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(messages.stream().map(message -> message.substring(3)))
+                .hasSize(cases.length)
+                .isEqualTo(runAnsible(plays.toString()).stream()
+                        .filter(line -> line.startsWith("a: "))
+                        .toList());
+    }
+
     /** Handlers notify later handlers, or the first handler, which notifies none. */
     private Task generateHandler(int number) {
         var handler = log("h" + number).with("name: h" + number);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -36,6 +37,18 @@ class PlaybooksTest extends LocalShellsTestBase {
         getFailure(apply(playbook));
         assertThat(directory.resolve("a")).hasContent("old");
         assertThat(directory.resolve("b")).hasContent("old");
+    }
+
+    @RepeatedTest(3)
+    void changesNothingIfTwoHostsAreTheSameMachine() throws Exception {
+        isOneMachine = true;
+
+        var result = apply(PLAY.replace("hosts: a", "hosts: all")
+                + "    - copy: {content: x, dest: 'DIR/{{ inventory_hostname }}'}");
+
+        assertThat(result.outcome().toString()).containsPattern("(a and b|b and a) are the same machine");
+        assertThat(directory).isDirectoryNotContaining("regex:.*/[ab]");
+        assertThat(directory.resolve("host-a/lock")).doesNotExist();
     }
 
     @Test
@@ -110,6 +123,21 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void refusesToWriteResultThatLacksFields() throws Exception {
+        plan(PLAY + """
+                    - {stat: {path: DIR}, register: found}
+                    - {copy: {content: max_unavailable, dest: DIR/x}, register: copied, until: copied is succeeded}
+                    - copy: {content: '{{ found.stat | to_json }}', dest: DIR/y}
+                """);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains("whole result", "runbook.yml:6:");
+    }
+
+    @Test
     void replacesOuterModuleDefaults() throws Exception {
         succeed(PLAY + """
                     - module_defaults: {copy: {force: false}}
@@ -161,6 +189,20 @@ class PlaybooksTest extends LocalShellsTestBase {
                       args: {chdir: /}
                       register: result
                     - assert: {that: ["result.stdout_lines == ['daemon a  b', '0']", result.stderr_lines | length == 3]}
+                """);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void givesFactsTheUserOfThePlayThatGatheredThem() throws Exception {
+        succeed("""
+                - {hosts: a, become: true, become_user: daemon}
+                - hosts: a
+                  gather_facts: false
+                  tasks:
+                    - assert: {that: "[ansible_user_id, ansible_user_dir, ansible_env.HOME] == ['daemon', '/usr/sbin', '/usr/sbin']"}
+                    - setup:
+                    - assert: {that: ansible_facts.user_id == 'root'}
                 """);
     }
 
@@ -277,6 +319,7 @@ class PlaybooksTest extends LocalShellsTestBase {
             {copy: {content: x, dest: DIR/x}, diff: false}                                     | diff: false
             {command: 'true', register: r, failed_when: r.delta is defined}                    | delta
             {copy: {content: x, dest: DIR/x}, register: r, changed_when: r.dest is defined} | dest
+            {copy: {content: x, dest: DIR/x}, register: r, until: r is not changed}            | repeating copy
             """)
     void refusesTaskWithItsLineBeforeAnyChange(String task, String cause) throws Exception {
         assertThat(plan(PLAY + "    - copy: {content: x, dest: DIR/first}\n    - " + task))
