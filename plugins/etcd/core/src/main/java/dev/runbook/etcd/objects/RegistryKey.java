@@ -3,6 +3,7 @@ package dev.runbook.etcd.objects;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The etcd key under which an API server stores an object, in the form
@@ -29,13 +30,18 @@ public record RegistryKey(String resource, String namespace, String name) {
      * one of these resources, or to an API group with a dot in its name.
      */
     private static final Set<String> WELL_KNOWN_RESOURCES = Set.of("""
-        apiextensions.k8s.io apiregistration.k8s.io clusterrolebindings clusterroles configmaps
-        controllerrevisions cronjobs csidrivers csinodes daemonsets deployments endpointslices events flowschemas
-        horizontalpodautoscalers ingress jobs leases masterleases minions namespaces networkpolicies
-        persistentvolumeclaims persistentvolumes poddisruptionbudgets pods priorityclasses
-        prioritylevelconfigurations replicasets resourcequotas rolebindings roles secrets serviceaccounts services
-        statefulsets storageclasses
+        apiextensions.k8s.io apiregistration.k8s.io certificatesigningrequests clusterrolebindings clusterroles
+        configmaps controllerrevisions controllers cronjobs csidrivers csinodes csistoragecapacities daemonsets
+        deployments deviceclasses endpointslices events flowschemas horizontalpodautoscalers ingress ingressclasses
+        ipaddresses jobs leases limitranges masterleases minions mutatingwebhookconfigurations namespaces
+        networkpolicies peerserverleases persistentvolumeclaims persistentvolumes poddisruptionbudgets pods
+        podtemplates priorityclasses prioritylevelconfigurations ranges replicasets resourceclaims
+        resourceclaimtemplates resourcequotas resourceslices rolebindings roles runtimeclasses secrets serviceaccounts
+        servicecidrs services statefulsets storageclasses validatingadmissionpolicies
+        validatingadmissionpolicybindings validatingwebhookconfigurations volumeattachments volumeattributesclasses
         """.split("\\s+"));
+
+    private static final Pattern CUSTOM_RESOURCE = Pattern.compile("[a-z0-9-]+\\.[a-z0-9.-]+/[a-z0-9-]+(/[^/]+){1,2}");
 
     /** Parses an etcd key. For a non-Kubernetes key, the namespace is empty and the name is the entire key. */
     public static RegistryKey of(String key) {
@@ -46,13 +52,28 @@ public record RegistryKey(String resource, String namespace, String name) {
         for (int prefix = 1; prefix <= MAX_PREFIX_SEGMENTS && prefix + 1 < segments.size(); prefix++) {
             if (WELL_KNOWN_RESOURCES.contains(segments.get(prefix))) {
                 var object = of(key, segments.subList(prefix, segments.size()));
-                // Events and Leases always have a namespace, so a key such as /shop/events/1 is neither.
-                if (!object.namespace.isEmpty() || !List.of("events", "leases").contains(object.resource)) {
+                if (object.isPlausible()) {
                     return object;
                 }
             }
         }
+        // The prefix can contain a dot too, so custom resources come second.
+        for (int prefix = 1; prefix <= MAX_PREFIX_SEGMENTS && prefix + 2 < segments.size(); prefix++) {
+            var rest = segments.subList(prefix, segments.size());
+            if (CUSTOM_RESOURCE.matcher(String.join("/", rest)).matches()) {
+                return of(key, rest);
+            }
+        }
         return new RegistryKey("", "", key);
+    }
+
+    /** Tells the records that are hidden as routine from an application's own keys, such as {@code /shop/events/1}. */
+    private boolean isPlausible() {
+        return switch (resource) {
+            case "events", "leases" -> !namespace.isEmpty();
+            case "ranges" -> name.matches("(secondary)?service(ips|nodeports)");
+            default -> true;
+        };
     }
 
     private static RegistryKey of(String key, List<String> segments) {

@@ -202,6 +202,14 @@ class ObjectsTest {
     void recognizesObjectsUnderCustomPrefix() {
         assertThat(RegistryKey.of("/cluster1/secrets/shop/s")).isEqualTo(new RegistryKey("secrets", "shop", "s"));
         assertThat(RegistryKey.of("/tenants/blue/minions/w1")).isEqualTo(new RegistryKey("nodes", "", "w1"));
+        assertThat(RegistryKey.of("/tenants/blue.org/secrets/shop/s").resource())
+                .isEqualTo("secrets");
+        assertThat(RegistryKey.of("/cluster1/ipaddresses/10.0.0.1").resource()).isEqualTo("ipaddresses");
+        assertThat(RegistryKey.of("/cluster1/ranges/servicenodeports").resource())
+                .isEqualTo("ranges");
+        assertThat(RegistryKey.of("/shop/ranges/summer").resource()).isEmpty();
+        assertThat(RegistryKey.of("/kubernetes.io/example.org/widgets/shop/w"))
+                .isEqualTo(new RegistryKey("example.org/widgets", "shop", "w"));
         assertThat(RegistryKey.of("/calico/ipam/v2/host/w1").toString()).isEqualTo("/calico/ipam/v2/host/w1");
     }
 
