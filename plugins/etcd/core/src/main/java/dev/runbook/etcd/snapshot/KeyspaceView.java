@@ -166,20 +166,8 @@ public final class KeyspaceView {
     }
 
     /** Returns the revision to which the last restore with {@code --bump-revision} raised the cluster, or 1 if none did. */
-    public long findBumpedRevision() throws InvalidSnapshotException {
-        return snapshot.readWithCorruptionCheck(() -> {
-            long bumped = 1;
-            var cursor = snapshot.requireBucket("key").cursor();
-            while (cursor.advanceWithoutCorruptionCheck()) {
-                if (MvccKeyValue.parseProtobuf(cursor.value(), cursor::createCorruptionError)
-                                .name()
-                                .byteSize()
-                        == 0) {
-                    bumped = KeyRevision.readAt(cursor).main();
-                }
-            }
-            return bumped;
-        });
+    public long findBumpedRevision() {
+        return scan.bump.orElse(1);
     }
 
     /** Visits every live key in file order, which avoids sorting. */
