@@ -1,6 +1,5 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.ConnectionOptions;
@@ -12,6 +11,7 @@ import dev.runbook.controlplane.step.FollowUpTasks;
 import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.recovery.FailedLogReplay;
+import dev.runbook.recovery.RunSequence;
 import dev.runbook.reports.RunProgressFormatter;
 import dev.runbook.reports.RunTimingReport;
 import dev.runbook.reports.html.PlanReportPage;
@@ -27,14 +27,11 @@ import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.runtime.planfile.SavedPlan;
-import dev.runbook.steps.shared.LostQuorumGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** Implements the {@code apply} workflow: prepares a plan, shows it, asks for confirmation, and executes it. */
@@ -103,69 +100,56 @@ public final class ApplyWorkflow {
             throws UsageException, IOException {
         JournalFile.warmUpSerializers();
         var engine = new Engine(store, connectors.apply(connections), clock);
-        var withPasswords = new CliHostConnector(connections).attachPasswordProviders(request);
-        var planned = engine.plan(withPasswords, run, settings.strict(), planning);
-        if (!(planned instanceof PlanResult.MissingInput(var first, var file, var _))) {
-            return executeTryingOtherSurvivors(engine, planned, withPasswords, connections, settings);
-        }
-        terminal.println(first.input()
-                        .fromIf()
-                        .map(name -> "Input \"" + name + "\" is set. Applying "
-                                + first.request().runbook() + " first to create a new "
-                                + first.input().name())
-                        .orElse("Input \"" + first.input().name() + "\" was not specified. Applying "
-                                + first.request().runbook() + " first to create it")
-                + ", then " + request.runbook() + ".");
-        var firstRequest = first.createLoadRequestWithOutputPath(file);
-        var firstPlan = engine.plan(firstRequest, run, settings.strict(), planning);
-        var code = executeTryingOtherSurvivors(engine, firstPlan, firstRequest, connections, settings);
-        if (code != ExitCode.DONE) {
-            terminal.printNote(request.runbook() + " was not started because it needs the output of "
-                    + first.request().runbook() + ".");
-            return code;
-        }
-        terminal.println("");
-        terminal.println(
-                "Applying " + request.runbook() + " with " + first.input().name() + "=" + file);
-
-        var second = RunIdentityGenerator.createRunIdentity(store, clock);
-        return planning.handlePlanResult(
-                engine.plan(first.completeRequest(withPasswords, file), second, settings.strict(), planning), ready -> {
-                    var stale = firstPlan instanceof PlanResult.PreparedPlan source
-                            ? LostQuorumGuard.checkBetween(source.plan(), ready.plan())
-                            : Optional.<Problem>empty();
-                    if (stale.isPresent()) {
-                        throw new UsageException(stale.get());
-                    }
-                    return confirmAndExecutePlan(engine, ready, settings);
-                });
+        var operator = new TerminalOperator(engine, connections, settings);
+        new RunSequence(engine, store, clock, settings.strict(), planning, operator)
+                .apply(new CliHostConnector(connections).attachPasswordProviders(request), run);
+        return operator.lastExitCode;
     }
 
-    /**
-     * Executes a plan. If the plan salvages data that etcd cannot start with, plans and applies the runbook again for
-     * each of the other survivors.
-     */
-    private ExitCode executeTryingOtherSurvivors(
-            Engine engine,
-            PlanResult planned,
-            RunbookLoadRequest request,
-            ConnectionOptions connections,
-            ApplySettings settings)
-            throws UsageException, IOException {
-        var code = new AtomicReference<>(confirmAndExecute(engine, planned, settings));
-        var failure = FailedLogReplay.find(planned, store);
-        FailedLogReplay.Attempt attempt = (survivor, input) -> {
-            terminal.println("");
-            terminal.println("The write-ahead log could not be replayed. Trying the data on " + survivor + ".");
-            var run = RunIdentityGenerator.createRunIdentity(store, clock);
-            var next = engine.plan(request.with(input), run, settings.strict(), planning);
-            code.set(confirmAndExecute(engine, next, settings));
-            return next;
-        };
-        if (failure.isPresent() && !failure.get().retry(store, attempt)) {
-            failure.get().formatAdvice(connections.toArguments()).forEach(terminal::printNote);
+    private final class TerminalOperator implements RunSequence.Operator {
+        private final Engine engine;
+        private final ConnectionOptions connections;
+        private final ApplySettings settings;
+        private ExitCode lastExitCode = ExitCode.BAD_INPUT;
+
+        TerminalOperator(Engine engine, ConnectionOptions connections, ApplySettings settings) {
+            this.engine = engine;
+            this.connections = connections;
+            this.settings = settings;
         }
-        return Objects.requireNonNull(code.get());
+
+        @Override
+        public boolean confirmAndApply(PlanResult planned) throws UsageException, IOException {
+            lastExitCode = confirmAndExecute(engine, planned, settings);
+            return lastExitCode == ExitCode.DONE;
+        }
+
+        @Override
+        public boolean applyUnconfirmed(PlanResult.PreparedPlan planned) throws UsageException, IOException {
+            try (planned) {
+                if (settings.details() || terminal.isJsonEnabled()) {
+                    terminal.printPlan(planned.plan(), () -> {}, true);
+                } else {
+                    planned.plan().steps().stream()
+                            .flatMap(step -> step.hosts().values().stream())
+                            .flatMap(host -> host.notes().stream())
+                            .distinct()
+                            .forEach(note -> terminal.println("  " + note));
+                }
+                lastExitCode = execute(engine, planned, DowntimeEstimate.of(planned.plan(), store), settings, true);
+            }
+            return lastExitCode == ExitCode.DONE;
+        }
+
+        @Override
+        public void announce(String text) {
+            terminal.printLines(List.of("", text));
+        }
+
+        @Override
+        public void advise(FailedLogReplay failure) {
+            failure.formatAdvice(connections.toArguments()).forEach(terminal::printNote);
+        }
     }
 
     /**
@@ -199,11 +183,11 @@ public final class ApplyWorkflow {
                         .attachPasswordProviders(
                                 request.withValues(RunbookTargetOptions.toInputArguments(secretValues))),
                 planning);
-        var code = confirmAndExecute(engine, planned, settings);
-        FailedLogReplay.find(planned, store)
-                .ifPresent(failure ->
-                        failure.formatAdvice(connections.toArguments()).forEach(terminal::printNote));
-        return code;
+        var operator = new TerminalOperator(engine, connections, settings);
+        if (!operator.confirmAndApply(planned)) {
+            FailedLogReplay.find(planned, store).ifPresent(operator::advise);
+        }
+        return operator.lastExitCode;
     }
 
     /** Plans and applies the run that takes back a finished run. */
@@ -241,7 +225,7 @@ public final class ApplyWorkflow {
                 && !terminal.confirm("Apply this plan to " + CountFormatter.format(hosts, "host") + "?")) {
             return planning.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
         }
-        var code = execute(engine, ready, outage, settings);
+        var code = execute(engine, ready, outage, settings, false);
         if (code == ExitCode.DONE) {
             impact.printFollowUpTasks(terminal);
         }
@@ -255,14 +239,18 @@ public final class ApplyWorkflow {
     }
 
     private ExitCode execute(
-            Engine engine, PlanResult.PreparedPlan ready, DowntimeEstimate outage, ApplySettings settings)
+            Engine engine,
+            PlanResult.PreparedPlan ready,
+            DowntimeEstimate outage,
+            ApplySettings settings,
+            boolean isPreparation)
             throws UsageException, IOException {
         var plan = ready.plan();
         try (var view = new RunProgressPrinter(
                 terminal, clock, settings.yes(), plan.steps().size(), outage.forecast())) {
             if (settings.details()) {
                 view.setVerbosity(RunProgressFormatter.Verbosity.DETAILED);
-            } else if (plan.isObservationOnly()) {
+            } else if (isPreparation || plan.isObservationOnly()) {
                 view.setVerbosity(RunProgressFormatter.Verbosity.QUIET);
             }
             var result = engine.apply(ready, view);
@@ -273,7 +261,7 @@ public final class ApplyWorkflow {
             if (settings.timings()) {
                 RunTimingReport.render(events).forEach(terminal::println);
             }
-            var code = view.printRunResult(result);
+            var code = isPreparation ? view.printPreparationResult(result) : view.printRunResult(result);
             view.showSkippedHosts(UnreachableHostPolicy.filterSkippedHostWarnings(plan.warnings()));
             if (code == ExitCode.DONE) {
                 view.showFollowUpSteps(FollowUpTasks.listFollowUpTasks(plan.warnings()), result.supersededRuns());

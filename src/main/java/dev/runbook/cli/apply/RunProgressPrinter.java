@@ -224,6 +224,16 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         }
     }
 
+    /** Shows the outcome of a run that prepares the next plan. Its success is not the end of the user's work. */
+    ExitCode printPreparationResult(RunResult result) {
+        if (terminal.isJsonEnabled() || !(result.outcome() instanceof RunOutcome.SuccessOutcome)) {
+            return printRunResult(result);
+        }
+        terminal.printProblems(warnings);
+        warnAboutUnreleasedLocks(result.lockedHosts());
+        return ExitCode.DONE;
+    }
+
     /** Shows the outcome of the run, and what the user has to do next. */
     public ExitCode printRunResult(RunResult result) {
         var run = result.run();

@@ -114,6 +114,7 @@ class PointInTimeExternalTest {
                         "[log-was-replaced]",
                         "last change kept: point/after-backup written",
                         "first change dropped: point/after-backup deleted");
+        assertThat(corrected.stdout()).containsOnlyOnce("Plan for run").containsOnlyOnce("Done.");
         assertThat(listKeys(fleet)).containsExactly("point/after-backup", "point/in-backup");
 
         assertThat(List.of(restored, history, corrected).toString()).doesNotContain("canary-value");

@@ -8,7 +8,6 @@ import dev.runbook.runner.PlanResult;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.journal.RunEvent;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -24,17 +23,15 @@ public record FailedLogReplay(List<String> survivors, List<String> advice) {
     private static final String SURVIVOR_INPUT = "survivor";
     private static final String INVENTORY_PLACEHOLDER = "-i INVENTORY";
 
-    /** Plans and applies a runbook again. */
-    @FunctionalInterface
-    public interface Attempt {
-        /** Applies the runbook with one more input, which selects the survivor, and returns the result of planning. */
-        PlanResult apply(String survivor, RunbookLoadRequest.InputArgument input) throws UsageException, IOException;
-    }
-
     /** Examines the journal of a plan that was applied. Returns empty if the run ended otherwise, such as after Ctrl-C. */
     public static Optional<FailedLogReplay> find(PlanResult planned, RunStore store) throws UsageException {
-        var events = readEvents(planned, store);
-        if (!(planned instanceof PlanResult.PreparedPlan ready) || !hasEnded(events, RunEvent.ExitState.ROLLED_BACK)) {
+        if (!(planned instanceof PlanResult.PreparedPlan ready)) {
+            return Optional.empty();
+        }
+        var events = store.readEvents(ready.plan().run().id()).orElse(List.of());
+        if (events.stream()
+                .noneMatch(event ->
+                        event instanceof RunEvent.RunEnded ended && ended.ending() == RunEvent.ExitState.ROLLED_BACK)) {
             return Optional.empty();
         }
         // Other steps may have effects that the user does not want repeated.
@@ -44,26 +41,8 @@ public record FailedLogReplay(List<String> survivors, List<String> advice) {
                 .map(fallback -> new FailedLogReplay(canRepeat ? fallback.survivors() : List.of(), fallback.advice()));
     }
 
-    /** Tries the other survivors for as long as their logs cannot be replayed either. Returns whether one succeeded. */
-    public boolean retry(RunStore store, Attempt attempt) throws UsageException, IOException {
-        for (var survivor : survivors) {
-            var planned = attempt.apply(
-                    survivor, new RunbookLoadRequest.InputArgument(SURVIVOR_INPUT + "=" + survivor, "-e"));
-            if (find(planned, store).isEmpty()) {
-                return hasEnded(readEvents(planned, store), RunEvent.ExitState.SUCCEEDED);
-            }
-        }
-        return false;
-    }
-
-    private static List<RunEvent> readEvents(PlanResult planned, RunStore store) throws UsageException {
-        return planned instanceof PlanResult.PreparedPlan ready
-                ? store.readEvents(ready.plan().run().id()).orElse(List.of())
-                : List.of();
-    }
-
-    private static boolean hasEnded(List<RunEvent> events, RunEvent.ExitState state) {
-        return events.stream().anyMatch(event -> event instanceof RunEvent.RunEnded ended && ended.ending() == state);
+    static RunbookLoadRequest.InputArgument selectSurvivor(String survivor) {
+        return new RunbookLoadRequest.InputArgument(SURVIVOR_INPUT + "=" + survivor, "-e");
     }
 
     /** Identifies the action that caused the rollback by its position in the step. */
