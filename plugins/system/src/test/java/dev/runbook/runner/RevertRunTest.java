@@ -7,10 +7,16 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runtime.execute.RunOutcome;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +26,8 @@ class RevertRunTest extends LocalShellsTestBase {
     private static final String WRITE =
             "steps: [copy: {dest: 'DIR/{{ inventory_hostname }}.txt', content: %s, mode: '0644'}]";
 
+    private static final String WRITE_SECRET =
+            "{hosts: a, copy: {dest: DIR/file, content: '{{ inputs.%s }}', mode: '0600'}}";
     static final String LOG = "command: {argv: [sh, -c, 'echo do >>DIR/{{ inventory_hostname }}.log'],"
             + " undo: [sh, -c, 'echo undo >>DIR/{{ inventory_hostname }}.log']}";
 
@@ -162,6 +170,105 @@ class RevertRunTest extends LocalShellsTestBase {
         Files.writeString(directory.resolve("state/runs/" + run + "/untrusted-plan"), "0".repeat(64));
 
         assertThatThrownBy(() -> planRevert(run, Optional.empty())).hasMessageContaining("does not store the plan");
+    }
+
+    @Test
+    @Tag("root")
+    void refusesWhileFileSystemOfCreatedFileIsNotMounted() throws Exception {
+        runShell("mkdir disk mounted; mount --bind disk mounted");
+        String run;
+        try {
+            run = apply("steps: [{hosts: a, copy: {dest: DIR/mounted/file, content: new}}]")
+                    .run();
+        } finally {
+            runShell("umount mounted");
+        }
+
+        assertThat(planRevert(run, Optional.empty())).isInstanceOf(PlanResult.PreflightFailure.class);
+    }
+
+    @Test
+    void refusesIfOriginalOfSecretFileIsLost() throws Exception {
+        Files.writeString(directory.resolve("file"), "old");
+        var run = applyWithSecrets(List.of(WRITE_SECRET.formatted("second")));
+        runShell("rm host-a/runs/" + run + "/path-*.files/original");
+
+        assertThat(planRevert(run, Optional.empty())).isInstanceOf(PlanResult.PreflightFailure.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"second", "second first", "second absent", "second absent first", "absent second first"})
+    void restoresFileThatHeldSecrets(String versions) throws Exception {
+        var file = Files.writeString(directory.resolve("file"), "first-value");
+        var steps = Stream.of(versions.split(" "))
+                .map(version -> version.equals("absent")
+                        ? "{hosts: a, file: {path: DIR/file, state: absent}}"
+                        : WRITE_SECRET.formatted(version))
+                .toList();
+
+        revert(applyWithSecrets(steps), Optional.empty());
+
+        assertThat(file).hasContent("first-value");
+    }
+
+    @Test
+    void removesNewFileThatHeldSecretBetweenSteps() throws Exception {
+        var write = "{hosts: a, copy: {dest: DIR/file, content: public}}";
+
+        revert(applyWithSecrets(List.of(write, WRITE_SECRET.formatted("first"), write)), Optional.empty());
+
+        assertThat(directory.resolve("file")).doesNotExist();
+    }
+
+    @Test
+    void restoresSpecialFilesAndAttributesOfRemovedTree() throws Exception {
+        var list = "find tree -printf '%p %M %U %G %s %T@ %l\\n' | sort; test tree/file -ef tree/link";
+        runShell(
+                "mkdir -m 2750 tree; cd tree; echo x >file; chmod 2755 file; ln file link; mkfifo pipe; ln -s none dangling");
+        try (var socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            socket.bind(UnixDomainSocketAddress.of(directory.resolve("tree/socket")));
+        }
+        var original = runShell(list);
+
+        revert(
+                apply("steps: [{hosts: a, file: {path: DIR/tree, state: absent}}]")
+                        .run(),
+                Optional.empty());
+
+        assertThat(runShell(list)).isEqualTo(original);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "copy: {dest: DIR/home/f, content: new}",
+                "file: {path: DIR/home/f, mode: '0600'}",
+                "file: {path: DIR/home/f, state: absent}",
+                "copy: {dest: DIR/home/g, content: new}"
+            })
+    void refusesDirectoryThatWasReplacedByLink(String step) throws Exception {
+        runShell("mkdir home; echo old >home/f; chmod 666 home/f");
+        var run = apply("steps: [{hosts: a, " + step + "}]").run();
+        runShell("cp -a home vault; mv home moved; ln -s vault home");
+
+        assertThat(planRevert(run, Optional.empty())).isInstanceOf(PlanResult.PreflightFailure.class);
+    }
+
+    private String applyWithSecrets(List<String> steps) throws Exception {
+        var values = Files.writeString(directory.resolve("values.yml"), "{first: first-value, second: second-value}");
+        extraVariables.add(new RunbookLoadRequest.InputArgument("@" + values, "-e"));
+        return apply("inputs: {first: {type: secret}, second: {type: secret}}\nsteps: " + steps)
+                .run();
+    }
+
+    private String runShell(String script) throws Exception {
+        var process = new ProcessBuilder("sh", "-ec", script)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        var text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(text).isZero();
+        return text;
     }
 
     private PlanResult planRevert(String run, Optional<String> limit) throws UsageException {

@@ -28,9 +28,16 @@ revert_is_secret() {
     (set +f && grep -qsF -e " secret//$rb_path//" "$revert_run"/path-*)
 }
 
-# Succeeds if the change added a path that is gone, as a file in /tmp is after a reboot.
+# Succeeds if the original of an earlier change of rb_path was deleted, because the file ended up with the same content.
+revert_is_only_copy() {
+    (set +f && grep -lsF -e "duplicate//$rb_path//" "$revert_run"/path-*.deleted) |
+        while IFS= read -r revert_entry; do find "$revert_record" -newer "${revert_entry%.deleted}"; done | grep -q .
+}
+
+# Succeeds if the change added a path that is gone, as a file in /tmp is after a reboot. A path on a file system that is
+# not mounted only seems to be gone.
 revert_is_gone() { # kind
-    case $1 in created | directories | tree) ! rb_exists "$rb_path" ;; *) return 1 ;; esac
+    case $1 in created | directories | tree) ! rb_exists "$rb_path" && rb_is_on_recorded_mount ;; *) return 1 ;; esac
 }
 
 # Prints the newest file of the finished run that matches a test of find.
@@ -67,7 +74,7 @@ revert_check_change() { # kind details...
         # An earlier action of the revert may bring back a missing directory, for example with its package.
         revert_missing=${rb_path%/*}
         ! rb_exists "$revert_missing" || revert_missing=
-        rb_report_revert changed "$rb_path" "the directory of $rb_path was moved, removed or replaced" "$revert_missing"
+        rb_report_revert changed "$rb_path" "the directory of $rb_path was moved, removed, replaced or unmounted" "$revert_missing"
     else
         rb_read_version "$rb_leaf"
         [ "$rb_version" = "$rb_left_version" ] || revert_is_work_of_command "$1" ||
@@ -75,7 +82,7 @@ revert_check_change() { # kind details...
         case $1 in directories | tree) revert_check_contents "$@" ;; esac
     fi
     case $1 in replaced | removed)
-        rb_exists "$revert_original" || revert_is_secret || rb_refuse "the retained copy of $rb_path no longer exists"
+        rb_exists "$revert_original" || [ -e "$revert_record.deleted" ] || rb_refuse "the retained copy of $rb_path no longer exists"
         ;;
     esac
     if [ "$1" = attributes ]; then
@@ -126,12 +133,12 @@ revert_path() { # record run earlier-record
     if revert_is_gone "$1"; then rb_exit_already_done; fi
     case $1 in replaced | removed)
         if ! rb_exists "$revert_original"; then
-            revert_is_secret || rb_refuse "the retained copy of $rb_path no longer exists"
+            [ -e "$revert_record.deleted" ] || rb_refuse "the retained copy of $rb_path no longer exists"
             rb_exit_already_done
         fi
         ;;
     esac
-    revert_enter_parent || rb_refuse "the directory of $rb_path was moved, removed or replaced"
+    revert_enter_parent || rb_refuse "the directory of $rb_path was moved, removed, replaced or unmounted"
     case $1 in
         attributes)
             shift
@@ -143,6 +150,7 @@ revert_path() { # record run earlier-record
             fi
             ;;
         created)
+            if revert_is_only_copy; then rb_exit_already_done; fi
             revert_retain_other_version
             revert_remove_entry
             ;;

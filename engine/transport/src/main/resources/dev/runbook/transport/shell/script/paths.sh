@@ -7,6 +7,7 @@
 #                   identity and the owner of the parent directory, and VERSION is what the change left (entries.sh)
 #   path-N.files/   the holding directory, with the staged file "new" and the retained path "original"
 #   path-N.holding  the location and identity of the holding directory, while it is on another file system
+#   path-N.deleted  "intermediate" or "duplicate//PATH//", if the original was deleted because it held a secret
 # If a write has a work path, that path is EXTRA, and the original has the second name EXTRA.before.
 # A resolved path never contains two adjacent slashes, so "//" can separate names that contain any other bytes.
 
@@ -1049,6 +1050,8 @@ rb_delete_retained_secrets() { # secret-path...
     for rb_item; do
         case $rb_item/ in "$rb_path"/*) ;; *) continue ;; esac
         cd -P -- "$rb_holding" 2>/dev/null || return 0
+        # A full disk must not keep the secret. Without this file, a revert refuses.
+        printf intermediate >"$rb_record.deleted" || :
         (if rb_enter_recorded_parent "$PWD/original${rb_item#"$rb_path"}" && [ -f "$rb_leaf" ]; then rm -f -- "$rb_leaf"; fi)
         cd /
     done
@@ -1061,7 +1064,9 @@ rb_delete_duplicate_original() {
     rb_compute_sha256 "$rb_path"
     rb_first=$rb_sum
     rb_compute_sha256 "$rb_copy"
-    [ "$rb_sum" != "$rb_first" ] || rm -f -- "$rb_copy"
+    [ "$rb_sum" = "$rb_first" ] || return 0
+    printf '%s' "duplicate//$rb_path//" >"$rb_record.deleted" || :
+    rm -f -- "$rb_copy"
 }
 
 # Tidies up after changes that will not be undone. The records are in the order of the changes.
