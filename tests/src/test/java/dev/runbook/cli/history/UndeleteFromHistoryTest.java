@@ -51,6 +51,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -266,6 +267,169 @@ class UndeleteFromHistoryTest {
 
         undo(deleted, false, false, true);
         assertThat(cluster.runShell(read)).isEqualTo("2");
+    }
+
+    /** helm/helm#5315 and NVIDIA/nodewright#464: a rollback deleted a container with the objects of others. */
+    @ParameterizedTest
+    @ValueSource(strings = {"namespace", "definition", "owner"})
+    void keepsCreatedObjectWhoseDeletionWouldDeleteLaterObject(String container) throws Exception {
+        var accident = runAccident(
+                switch (container) {
+                    case "namespace" -> "kubectl create namespace shared";
+                    case "definition" -> """
+                kubectl create -f - <<END
+                apiVersion: apiextensions.k8s.io/v1
+                kind: CustomResourceDefinition
+                metadata: {name: notes.example.com}
+                spec:
+                  {group: example.com, scope: Namespaced, names: {kind: Note, plural: notes},
+                  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}
+                END
+                kubectl wait --for condition=Established crd/notes.example.com
+                """;
+                    default -> "kubectl create clusterrole owner --verb get --resource pods";
+                });
+        var later = switch (container) {
+            case "namespace" -> "{apiVersion: v1, kind: ConfigMap, metadata: {name: later, namespace: shared}}";
+            case "definition" -> "{apiVersion: example.com/v1, kind: Note, metadata: {name: later}}";
+            default ->
+                "{apiVersion: v1, kind: ConfigMap, metadata: {name: owned, ownerReferences: [{apiVersion:"
+                        + " rbac.authorization.k8s.io/v1, kind: ClusterRole, name: owner, uid: $(kubectl get"
+                        + " clusterrole owner -o 'jsonpath={.metadata.uid}')}]}}";
+        };
+        runAccident("kubectl create -f - <<END\n---\n" + later + "\nEND");
+
+        assertThat(undo(accident, true, false, false).results())
+                .singleElement()
+                .matches(result -> result.reason().startsWith("conflict: its deletion would also delete"));
+        assertThat(undo(accident, true, true, false).results())
+                .singleElement()
+                .matches(result -> result.outcome() == ObjectResult.Outcome.DELETED);
+    }
+
+    @Test
+    void deletesCreatedNamespaceWithTheObjectsOfItsControllers() throws Exception {
+        var accident = runAccident("""
+                kubectl create namespace mistake
+                kubectl -n mistake create deployment web --image web:1
+                kubectl -n mistake expose deployment web --port 80
+                kubectl -n mistake wait --for create serviceaccount/default --timeout 3m
+                until kubectl -n mistake get pods -o name | grep pod; do sleep 1; done
+                """);
+
+        assertThat(undo(accident, true, false, false).results())
+                .hasSize(3)
+                .allMatch(result -> result.outcome() == ObjectResult.Outcome.DELETED);
+    }
+
+    @Test
+    void keepsReclaimPolicyThatProtectsReleasedVolume() throws Exception {
+        cluster.runShell("""
+                kubectl create -f - <<END
+                apiVersion: v1
+                kind: PersistentVolume
+                metadata: {name: released}
+                spec:
+                  {persistentVolumeReclaimPolicy: Delete, csi: {driver: example.com, volumeHandle: disk},
+                  accessModes: [ReadWriteOnce], capacity: {storage: 1Mi}}
+                ---
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: released}
+                spec: {volumeName: released, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
+                END
+                kubectl wait --for jsonpath=.status.phase=Bound pvc/released --timeout 3m
+                """);
+        var accident = runAccident("kubectl patch pv released -p 'spec: {persistentVolumeReclaimPolicy: Retain}'");
+        runAccident("kubectl delete pvc released; kubectl wait --for jsonpath=.status.phase=Released pv/released");
+
+        var results = undo(accident, false, true, false).results();
+
+        assertThat(cluster.runShell("kubectl get pv released -o 'jsonpath={.spec.persistentVolumeReclaimPolicy}';"
+                        + " kubectl delete pv released >&2"))
+                .isEqualTo("Retain");
+        assertThat(results).noneMatch(result -> result.outcome().isSuccess());
+    }
+
+    /** A client that only removes fields leaves no field manager, so its write resembles that of a controller. */
+    @Test
+    void undoesRemovalOfFieldsFromObjectsOfControllers() throws Exception {
+        cluster.runShell("""
+                kubectl create configmap issuer --from-literal key=old
+                kubectl create --field-manager operator -f - <<END
+                apiVersion: v1
+                kind: Secret
+                metadata:
+                  name: issued
+                  ownerReferences:
+                    - {apiVersion: v1, kind: ConfigMap, name: issuer, controller: true, uid: $(kubectl get configmap issuer -o 'jsonpath={.metadata.uid}')}
+                data: {key: b2xk}
+                END
+                echo '{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "worker", "labels": {"os": "linux"}}}' |
+                    kubectl create --field-manager kubelet -f -
+                kubectl label node worker pool=old
+                """);
+        var accident = runAccident("""
+                kubectl patch configmap issuer -p 'data: {key: new}'
+                kubectl patch secret issued -p '{"data": null}'
+                kubectl label node worker pool-
+                """);
+
+        undo(accident, false, false, false);
+
+        assertThat(
+                        cluster.runShell(
+                                "kubectl get configmap/issuer secret/issued node/worker -o"
+                                        + " 'jsonpath={.items[*].data.key} {.items[*].metadata.labels.pool}'; kubectl delete node worker >&2"))
+                .isEqualTo("old b2xk old");
+    }
+
+    @Test
+    void warnsThatFinalizersAndOwnersAreNotSetBack() throws Exception {
+        cluster.runShell("""
+                kubectl create configmap guarded --from-literal key=old
+                kubectl patch configmap guarded -p 'metadata: {finalizers: [example.com/guard]}'
+                """);
+        var accident = runAccident("""
+                kubectl patch configmap guarded --type merge -p '{"data": {"key": "new"}, "metadata": {"finalizers": null}}'
+                """);
+
+        assertThat(undo(accident, false, false, false).plan().warnings())
+                .anyMatch(warning -> warning.contains("metadata.finalizers of ConfigMap default/guarded"));
+    }
+
+    /** velero-io/velero#7862: the garbage collector deleted restored claims. velero-io/velero#1418: a claim was lost. */
+    @Test
+    void bindsClaimOfDeletedOwnerToItsRetainedVolume() throws Exception {
+        cluster.runShell("""
+                kubectl create configmap database
+                kubectl create -f - <<END
+                apiVersion: v1
+                kind: PersistentVolume
+                metadata: {name: database}
+                spec: {csi: {driver: example.com, volumeHandle: data}, accessModes: [ReadWriteOnce], capacity: {storage: 1Mi}}
+                ---
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata:
+                  name: database
+                  ownerReferences:
+                    - {apiVersion: v1, kind: ConfigMap, name: database, controller: true, uid: $(kubectl get configmap database -o 'jsonpath={.metadata.uid}')}
+                spec: {volumeName: database, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
+                END
+                kubectl wait --for jsonpath=.status.phase=Bound pvc/database --timeout 3m
+                """);
+        var accident = runAccident(
+                "kubectl delete configmap database; kubectl wait --for jsonpath=.status.phase=Released pv/database --timeout 3m");
+
+        assertThat(undo(accident, false, false, false).results())
+                .allMatch(result -> result.outcome().isSuccess());
+
+        cluster.runShell("""
+                kubectl wait --for jsonpath=.status.phase=Bound pvc/database
+                test $(kubectl get pvc database -o 'jsonpath={..ownerReferences[0].uid}') = $(kubectl get configmap database -o 'jsonpath={.metadata.uid}')
+                kubectl delete pvc/database pv/database
+                """);
     }
 
     private record Revisions(long first, long last) {}

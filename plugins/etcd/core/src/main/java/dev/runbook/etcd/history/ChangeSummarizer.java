@@ -229,17 +229,22 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
         if (detail != Detail.OVERVIEW || next.client().equals("kubectl")) {
             return false;
         }
+        boolean isData = DATA_RESOURCES.contains(next.change().object().resource());
         if (next.type() == ObjectChange.Type.DELETED) {
-            return state.controlled()
-                    && !DATA_RESOURCES.contains(next.change().object().resource());
+            return state.controlled() && !isData;
         }
         // The default ServiceAccount has no fields, and therefore no field manager.
         boolean isDefaultObject = next.type() == ObjectChange.Type.CREATED
                 && next.change().keyAsText().matches(".*/serviceaccounts/[^/]+/default");
+        // A write that only removes fields has no manager, and may remove the entry of the manager that set them.
+        var earlierState = ObjectState.of(next.change().previousValue().orElse(MemorySegment.NULL));
         boolean hasOnlySystemManagers = next.manager().isEmpty()
                 && !state.managers().isEmpty()
-                && SYSTEM_MANAGERS.containsAll(state.managers());
-        return (state.controlled() && !next.manager().equals("runbook"))
+                && SYSTEM_MANAGERS.containsAll(state.managers())
+                && SYSTEM_MANAGERS.containsAll(earlierState.managers());
+        boolean removesData =
+                isData && next.manager().isEmpty() && next.fields().isPresent();
+        return (state.controlled() && !removesData && !next.manager().equals("runbook"))
                 || SYSTEM_MANAGERS.contains(next.manager())
                 || hasOnlySystemManagers
                 || isDefaultObject;

@@ -15,10 +15,12 @@ import tools.jackson.databind.JsonNode;
  *
  * @param terminating whether the object has a deletion timestamp
  * @param controller the UID of the controlling owner, or an empty string
+ * @param owners the UIDs of all owners
  * @param managers the names in {@code managedFields}
  */
-public record ObjectState(boolean terminating, String uid, String controller, List<String> managers) {
-    private static final ObjectState UNKNOWN = new ObjectState(false, "", "", List.of());
+public record ObjectState(
+        boolean terminating, String uid, String controller, List<String> owners, List<String> managers) {
+    private static final ObjectState UNKNOWN = new ObjectState(false, "", "", List.of(), List.of());
     private static final MemorySegment PROTOBUF_PREFIX = MemorySegment.ofArray(new byte[] {'k', '8', 's', 0});
 
     /** Reads a stored value. All components are false or empty if the value is encrypted or is not an object. */
@@ -34,6 +36,9 @@ public record ObjectState(boolean terminating, String uid, String controller, Li
                                     .map(owner -> WalRequest.toKey(owner.getBytes(4)))
                                     .findFirst()
                                     .orElse(""),
+                            metadata.getMessages(13).stream()
+                                    .map(owner -> WalRequest.toKey(owner.getBytes(4)))
+                                    .toList(),
                             metadata.getMessages(17).stream()
                                     .map(entry -> WalRequest.toKey(entry.getBytes(1)))
                                     .toList()))
@@ -49,6 +54,7 @@ public record ObjectState(boolean terminating, String uid, String controller, Li
                                             .map(owner -> owner.path("uid").asString(""))
                                             .findFirst()
                                             .orElse(""),
+                                    metadata.path("ownerReferences").findValuesAsString("uid"),
                                     metadata.path("managedFields").findValuesAsString("manager"))))
                     .orElse(UNKNOWN);
         } catch (CorruptPageException notAnObject) {

@@ -315,7 +315,7 @@ final class ClusterComparison {
         return !claim.getText("/spec/volumeName").equals(volume);
     }
 
-    private static boolean hasRetainReclaimPolicy(ApiObject volume) {
+    static boolean hasRetainReclaimPolicy(ApiObject volume) {
         return volume.getText("/spec/persistentVolumeReclaimPolicy").equals("Retain");
     }
 

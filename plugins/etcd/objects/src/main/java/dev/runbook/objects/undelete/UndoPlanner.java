@@ -8,10 +8,12 @@ import dev.runbook.etcd.history.ChangeHistory;
 import dev.runbook.etcd.history.ChangeSummarizer;
 import dev.runbook.etcd.history.LoggedChange;
 import dev.runbook.etcd.history.ObjectChange;
+import dev.runbook.etcd.history.ObjectState;
 import dev.runbook.etcd.objects.FieldChanges;
 import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.etcd.objects.RestoreStage;
 import dev.runbook.etcd.objects.StoredObject;
+import dev.runbook.etcd.objects.TransientObjectFilter;
 import dev.runbook.etcd.objects.UnstructuredObject;
 import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.objects.search.ObjectIndexEntry;
@@ -20,6 +22,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +32,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,6 +57,9 @@ public final class UndoPlanner {
     private final boolean deleteCreated;
     private final List<String> warnings = new ArrayList<>();
     private final List<String> unrecoverable = new ArrayList<>();
+
+    /** Maps the UID of a created object to an object that Kubernetes would delete with it, and that the range did not create. */
+    private final Map<String, RegistryKey> endangered = new HashMap<>();
 
     /** Creates a planner for one plan. {@code deleteCreated} specifies whether the objects that the changes created are deleted. */
     public UndoPlanner(
@@ -110,6 +118,9 @@ public final class UndoPlanner {
         if (mismatch.isPresent()) {
             throw new UndeleteException(
                     mismatch.get(), "select the cluster of these etcd members with --kubeconfig and --context");
+        }
+        if (deleteCreated && !options.overwrite()) {
+            findEndangeredObjects(existing);
         }
         var objects = new ArrayList<PlannedObject>();
         var live = client.getAll(List.copyOf(existing.keySet()));
@@ -182,12 +193,51 @@ public final class UndoPlanner {
                 .map(key -> RegistryKey.of(key).namespace())
                 .collect(Collectors.toCollection(HashSet::new));
         namespaces.add("");
+        return readCurrentValues(
+                (key, _) -> namespaces.contains(RegistryKey.of(key).namespace()));
+    }
+
+    private void findEndangeredObjects(Map<ApiObject, List<ObjectChange>> existing) throws InvalidSnapshotException {
+        var created = new HashMap<RegistryKey, String>();
+        var transients = new TransientObjectFilter();
+        existing.forEach((object, changes) -> {
+            if (changes.getFirst().type() == ObjectChange.Type.CREATED) {
+                created.put(changes.getFirst().change().object(), object.uid());
+                transients.registerPossibleOwner(object.tree());
+            }
+        });
+        var uids = Set.copyOf(created.values());
+        BiFunction<String, MemorySegment, List<String>> findCauses = (key, value) -> {
+            var object = RegistryKey.of(key);
+            var state = ObjectState.of(ChangeSummarizer.decrypt(encryption, key, value));
+            var containers = Stream.of(object.toNamespaceKey(), object.toDefinitionKey())
+                    .map(container -> created.getOrDefault(container, ""));
+            return Stream.concat(containers, state.owners().stream())
+                    .filter(uid -> uids.contains(uid) && !uids.contains(state.uid()) && !state.terminating())
+                    .toList();
+        };
+        var source =
+                readCurrentValues((key, value) -> !findCauses.apply(key, value).isEmpty());
+        source.values()
+                .keySet()
+                .forEach(key -> transients.registerPossibleOwner(StoredObject.of(source.readValue(key))));
+        source.values().forEach((key, value) -> {
+            if (UnstructuredObject.tryDecode(StoredObject.of(source.readValue(key)))
+                    .filter(tree -> transients.findSkipReason(tree).isPresent()
+                            || new ApiObject(tree.fields()).isUnmodifiedDefaultServiceAccount())
+                    .isEmpty()) {
+                findCauses.apply(key, value).forEach(uid -> endangered.putIfAbsent(uid, RegistryKey.of(key)));
+            }
+        });
+    }
+
+    private StoredValues readCurrentValues(BiPredicate<String, MemorySegment> filter) throws InvalidSnapshotException {
         var values = new TreeMap<String, MemorySegment>();
         BiConsumer<String, MemorySegment> update = (key, value) -> {
-            if (value.byteSize() == 0) {
-                values.remove(key);
-            } else if (namespaces.contains(RegistryKey.of(key).namespace()) && !LoggedChange.isRoutineObject(key)) {
+            if (value.byteSize() > 0 && !LoggedChange.isRoutineObject(key) && filter.test(key, value)) {
                 values.put(key, value);
+            } else {
+                values.remove(key);
             }
         };
         if (history.keyspace().isPresent()) {
@@ -283,6 +333,16 @@ public final class UndoPlanner {
                             Action.BLOCKED,
                             "the object has fields that this version of runbook does not know; upgrade runbook, or pass --drop-unknown-fields to revert the other fields"));
         }
+        // The claim may be gone by the time of the write, so even a bound volume is not safe.
+        if (ClusterComparison.hasRetainReclaimPolicy(current.get())
+                && !ClusterComparison.hasRetainReclaimPolicy(new ApiObject(reverted.get()))) {
+            return List.of(createEntry(
+                    object,
+                    current,
+                    Action.BLOCKED,
+                    "the earlier reclaim policy would delete the data of a released volume; set it back by hand"));
+        }
+        warnOfIgnoredFields(object, changes);
         var entries = new ArrayList<PlannedObject>();
         var fields = FieldChanges.find(current.get().fields(), reverted.get());
         if (!fields.isEmpty()) {
@@ -303,6 +363,18 @@ public final class UndoPlanner {
         return entries.isEmpty()
                 ? List.of(createEntry(object, current, Action.KEEP, "already has its earlier values"))
                 : entries;
+    }
+
+    /** Controllers maintain these fields, and an outdated value could block or cause the deletion of the object. */
+    private void warnOfIgnoredFields(ApiObject object, List<ObjectChange> changes) {
+        var before = changes.getFirst().change().previousValue().flatMap(ObjectChange::decode);
+        for (var field : List.of("finalizers", "ownerReferences")) {
+            var pointer = "/metadata/" + field;
+            if (before.filter(old -> !old.at(pointer).equals(object.fields().at(pointer)))
+                    .isPresent()) {
+                warnings.add("the field metadata." + field + " of " + object + " was changed too, and is not set back");
+            }
+        }
     }
 
     private static boolean hasUnknownFields(ObjectChange change) {
@@ -333,6 +405,14 @@ public final class UndoPlanner {
                     current,
                     Action.BLOCKED,
                     "conflict: changed since its creation; pass --overwrite to delete it anyway");
+        }
+        if (endangered.containsKey(object.uid())) {
+            return createEntry(
+                    object,
+                    current,
+                    Action.BLOCKED,
+                    "conflict: its deletion would also delete " + endangered.get(object.uid())
+                            + ", which this change did not create; pass --overwrite to delete it anyway");
         }
         boolean isContainer = object.stage().compareTo(RestoreStage.NAMESPACES) <= 0;
         return new PlannedObject(
