@@ -2,7 +2,6 @@ package dev.runbook.cli;
 
 import com.google.common.base.Throwables;
 import dev.runbook.cli.apply.ApplyCommand;
-import dev.runbook.cli.apply.DecryptedFileCleaner;
 import dev.runbook.cli.apply.PlanCommand;
 import dev.runbook.cli.authoring.ListStepTypesCommand;
 import dev.runbook.cli.authoring.SchemaCommand;
@@ -45,6 +44,7 @@ import dev.runbook.cli.usage.UsageErrorFormatter;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.reports.json.CliJsonOutput;
 import dev.runbook.reports.json.JsonLinesWriter;
+import dev.runbook.runner.DecryptedFileCleaner;
 import dev.runbook.runner.PluginLoader;
 import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.text.ControlCharacterEscaper;

@@ -5,9 +5,9 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.ReportCollector;
-import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.formats.io.Resources;
+import dev.runbook.formats.io.TemporaryDirectory;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;
 import dev.runbook.transport.Node;
@@ -64,7 +64,7 @@ public final class StartupTraining {
         loadListedClasses();
         requireSuccess(Main.executeCommandLine("demo", "--simulate"));
         Main.buildCommandLine("apply").parseArgs("apply", "restore", "-i", "simulated", "-e", "name=value", "--yes");
-        try (var directory = TemporaryDirectory.create()) {
+        try (var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
             // The runs create the files, change them, and find them unchanged.
             for (var release : List.of("first", "second", "second")) {
                 applyToLocalShells(directory.path(), release);

@@ -13,7 +13,6 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
-import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cluster.facts.ClusterLogs;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
@@ -23,6 +22,7 @@ import dev.runbook.etcd.history.UnreachablePointException;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterException;
+import dev.runbook.formats.io.TemporaryDirectory;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;
@@ -116,7 +116,7 @@ public final class TestClusterDemo implements ContainerDemo {
                 until.isEmpty() ? "4. Restore the backup" : "4. Restore the moment before the deletion",
                 ": runbook apply restore -i INVENTORY -e snapshot=snapshot.db"
                         + (until.isEmpty() ? "" : " -e until=" + until));
-        try (var scratch = TemporaryDirectory.create()) {
+        try (var scratch = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
             var restore = run.apply(
                     DemoCommand.buildRequest(
                                     ShippedFileLocator.installationDirectory(),

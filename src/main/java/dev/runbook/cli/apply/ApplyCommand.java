@@ -13,6 +13,8 @@ import dev.runbook.cli.options.SnapshotDownloadOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.StateDirectory;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.runner.DecryptedFileCleaner;
 import dev.runbook.runner.RunIdentityGenerator;
 import dev.runbook.runner.RunSecrets;
 import dev.runbook.runner.UsageException;
@@ -65,7 +67,7 @@ public final class ApplyCommand implements Callable<Integer> {
         var connections = nodes.connectionOptions();
         var identity = RunIdentityGenerator.createRunIdentity(store, clock);
         var decrypted = new DecryptedFileCleaner(store, clock);
-        try (var directory = decrypted.getDirectoryForRun(identity.id())) {
+        try (var directory = decrypted.getDirectoryForRun(identity.id(), Terminal::printWarningAtExit)) {
             var backups = new BackupDownloadCache(
                     reporting.terminal()::printNote,
                     new BackupStoreConnector(keys, connections),

@@ -10,11 +10,13 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.step.FollowUpTasks;
 import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.recovery.DowntimeEstimate;
 import dev.runbook.recovery.FailedLogReplay;
 import dev.runbook.recovery.RunSequence;
 import dev.runbook.reports.RunProgressFormatter;
 import dev.runbook.reports.RunTimingReport;
 import dev.runbook.reports.html.PlanReportPage;
+import dev.runbook.runner.DecryptedFileCleaner;
 import dev.runbook.runner.Engine;
 import dev.runbook.runner.FinallySectionRunner;
 import dev.runbook.runner.HostConnector;
@@ -210,7 +212,7 @@ public final class ApplyWorkflow {
             terminal.printPlan(
                     ready.plan(),
                     () -> {
-                        outage.show(terminal);
+                        PlanCommand.printDowntime(terminal, outage);
                         impact.show(terminal, settings.details());
                         terminal.printLines(
                                 FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));

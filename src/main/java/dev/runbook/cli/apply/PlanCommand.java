@@ -21,9 +21,13 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.PrerequisiteRunbook;
 import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.recovery.DowntimeEstimate;
+import dev.runbook.reporting.downtime.ApiDowntimeFormatter;
+import dev.runbook.reporting.json.OutageJsonOutput;
 import dev.runbook.reports.html.PlanReportPage;
 import dev.runbook.reports.json.CliJsonOutput;
 import dev.runbook.reports.json.JsonOutputEnums;
+import dev.runbook.runner.DecryptedFileCleaner;
 import dev.runbook.runner.Engine;
 import dev.runbook.runner.FinallySectionRunner;
 import dev.runbook.runner.PlanResult;
@@ -102,7 +106,7 @@ public final class PlanCommand implements Callable<Integer> {
         var store = StateDirectory.openRunStore();
         var run = RunIdentityGenerator.createRunIdentity(store, clock);
         var decrypted = new DecryptedFileCleaner(store, clock);
-        try (var directory = decrypted.getDirectoryForRun(run.id())) {
+        try (var directory = decrypted.getDirectoryForRun(run.id(), Terminal::printWarningAtExit)) {
             var backups = new BackupDownloadCache(
                     terminal::printNote,
                     new BackupStoreConnector(keys, nodes.connectionOptions()),
@@ -138,7 +142,7 @@ public final class PlanCommand implements Callable<Integer> {
             terminal.printPlan(
                     ready.plan(),
                     () -> {
-                        outage.show(terminal);
+                        printDowntime(terminal, outage);
                         impact.show(terminal, details.details);
                     },
                     details.details);
@@ -165,6 +169,14 @@ public final class PlanCommand implements Callable<Integer> {
             }
             boolean pending = detailedExitCode && ready.plan().hasChanges();
             return pending ? ExitCode.CHANGES : ExitCode.DONE;
+        });
+    }
+
+    /** Prints the downtime estimate below the plan. */
+    static void printDowntime(Terminal terminal, DowntimeEstimate outage) {
+        outage.forecast().ifPresent(predicted -> {
+            terminal.emitJson(OutageJsonOutput.of(predicted));
+            terminal.printText(ApiDowntimeFormatter.format(predicted));
         });
     }
 
@@ -252,7 +264,7 @@ public final class PlanCommand implements Callable<Integer> {
             terminal.printPlan(
                     saved.plan(),
                     () -> {
-                        outage.show(terminal);
+                        printDowntime(terminal, outage);
                         terminal.printLines(saved.impact());
                     },
                     details.details);

@@ -2,13 +2,13 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.catalog.BackupFetcher;
-import dev.runbook.cli.apply.DecryptedFileCleaner;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.model.BackupTarget;
 import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.reporting.json.BackupJsonOutput;
+import dev.runbook.runner.DecryptedFileCleaner;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -123,7 +123,7 @@ final class BackupFetchCommand implements Callable<Integer> {
     private static void writeDecryptedFile(Path target, FileContentWriter content) throws IOException, UsageException {
         var parent = target.toAbsolutePath().resolveSibling(".").normalize();
         try (var scratch = new DecryptedFileCleaner(StateDirectory.openRunStore(), Clock.systemUTC())
-                .createTemporaryDirectoryIn(parent)) {
+                .createTemporaryDirectoryIn(parent, Terminal::printWarningAtExit)) {
             var file = scratch.path().resolve("content");
             content.writeTo(file);
             Files.move(file, target);

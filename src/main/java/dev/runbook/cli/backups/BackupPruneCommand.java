@@ -3,10 +3,8 @@ package dev.runbook.cli.backups;
 import dev.runbook.backup.catalog.BackupCatalog;
 import dev.runbook.backup.catalog.BackupContinuity;
 import dev.runbook.backup.catalog.BackupPruner;
-import dev.runbook.backup.catalog.ClusterBackupCatalog;
 import dev.runbook.backup.retention.RetentionInterval;
 import dev.runbook.backup.retention.RetentionPolicy;
-import dev.runbook.backup.store.BackupStore;
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.ExitCode;
@@ -113,12 +111,12 @@ final class BackupPruneCommand implements Callable<Integer> {
 
     private long removed;
     private long bytes;
-    private boolean retained;
 
     @Override
     public Integer call() throws IOException, UsageException {
         var policy = buildPolicy();
         var terminal = access.createTerminal();
+        boolean retained = false;
         try (var store = access.openStore(url)) {
             // List the backups immediately before pruning, so that no deletion is based on stale data.
             var clusters = BackupCatalog.read(store, access.readAllowedSigners(), Instant.now())
@@ -133,7 +131,13 @@ final class BackupPruneCommand implements Callable<Integer> {
                                 + " is not a backup whose writes later backups may lack; run the command without --delete to see those backups");
             }
             for (var cluster : clusters) {
-                pruneBackups(terminal, store, cluster, policy);
+                retained |= new BackupPruner(cluster)
+                        .prune(
+                                store,
+                                policy,
+                                named,
+                                yes,
+                                (decision, refusals) -> report(terminal, cluster.name(), decision, refusals));
             }
         } catch (BackupStoreException e) {
             if (removed == 0) {
@@ -156,43 +160,25 @@ final class BackupPruneCommand implements Callable<Integer> {
         return ExitCode.DONE.number();
     }
 
-    private void pruneBackups(
-            Terminal terminal, BackupStore store, ClusterBackupCatalog cluster, RetentionPolicy policy)
-            throws BackupStoreException {
-        var pruner = new BackupPruner(cluster);
-        for (var byPolicy : pruner.decideWhichBackupsToKeep(policy, Instant.now())) {
-            var backup = byPolicy.backup();
-            var decision = named.contains(backup.name().baseName())
-                    ? new BackupPruner.PruneDecision(backup, false, "named by --delete")
-                    : byPolicy;
-            List<String> refusals = List.of();
-            if (!decision.kept()) {
-                refusals = yes ? pruner.deleteBackup(store, backup) : refusals;
-                if (refusals.isEmpty()) {
-                    removed++;
-                    bytes += backup.size();
-                } else {
-                    retained = true;
-                }
-            }
-            terminal.emitJson(new BackupJsonOutput.BackupPruned(
-                    cluster.name(),
-                    backup.name().baseName(),
-                    backup.size(),
-                    decision.kept(),
-                    decision.reason(),
-                    yes && !decision.kept() && refusals.isEmpty(),
-                    refusals));
-            if (!terminal.isJsonEnabled()) {
-                terminal.println((decision.kept() ? "keep    " : "delete  ")
-                        + backup.name().baseName() + "  (" + decision.reason() + ")");
-                refusals.forEach(refusal -> terminal.println("          retained: " + refusal));
-            }
+    private void report(Terminal terminal, String cluster, BackupPruner.PruneDecision decision, List<String> refusals) {
+        var backup = decision.backup();
+        boolean isRemoved = !decision.kept() && refusals.isEmpty();
+        if (isRemoved) {
+            removed++;
+            bytes += backup.size();
         }
-        if (yes) {
-            for (var leftover : pruner.findBackupsWithObsoleteCheckResults()) {
-                retained |= !pruner.deleteBackup(store, leftover).isEmpty();
-            }
+        terminal.emitJson(new BackupJsonOutput.BackupPruned(
+                cluster,
+                backup.name().baseName(),
+                backup.size(),
+                decision.kept(),
+                decision.reason(),
+                yes && isRemoved,
+                refusals));
+        if (!terminal.isJsonEnabled()) {
+            terminal.println((decision.kept() ? "keep    " : "delete  ")
+                    + backup.name().baseName() + "  (" + decision.reason() + ")");
+            refusals.forEach(refusal -> terminal.println("          retained: " + refusal));
         }
     }
 

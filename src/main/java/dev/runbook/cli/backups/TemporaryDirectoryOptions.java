@@ -1,8 +1,9 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.cli.apply.DecryptedFileCleaner;
 import dev.runbook.cli.terminal.StateDirectory;
-import dev.runbook.cli.terminal.TemporaryDirectory;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.io.TemporaryDirectory;
+import dev.runbook.runner.DecryptedFileCleaner;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ final class TemporaryDirectoryOptions {
                 throw new NoSuchFileException(directory.toString());
             }
             return new DecryptedFileCleaner(StateDirectory.openRunStore(), Clock.systemUTC())
-                    .createTemporaryDirectoryIn(directory);
+                    .createTemporaryDirectoryIn(directory, Terminal::printWarningAtExit);
         } catch (IOException e) {
             throw new UsageException("cannot create a temporary directory in " + directory + " ("
                     + e.getClass().getSimpleName() + "); use --temp-dir DIR to specify a writable directory");

@@ -6,11 +6,11 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
-import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
+import dev.runbook.formats.io.TemporaryDirectory;
 import dev.runbook.language.RunbookLoader;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.SimulatedNodeFactory;
@@ -31,7 +31,7 @@ record SimulatedDemo(Terminal terminal, Path home) {
             new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty());
 
     ExitCode run() throws UsageException, IOException {
-        try (var directory = TemporaryDirectory.create()) {
+        try (var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
             return run(directory.path());
         }
     }

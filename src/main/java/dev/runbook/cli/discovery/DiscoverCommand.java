@@ -1,12 +1,12 @@
 package dev.runbook.cli.discovery;
 
-import dev.runbook.cli.inventory.SudoPasswordProvider;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.snapshot.SnapshotArgument;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cluster.discovery.ClusterDiscoverer.DiscoveryResult;
 import dev.runbook.cluster.discovery.ClusterMembership;
 import dev.runbook.cluster.discovery.DiscoveredHost;
 import dev.runbook.cluster.discovery.MembershipReader;
@@ -89,12 +89,11 @@ final class DiscoverCommand implements Callable<Integer> {
         }
         Optional<SshDestination> host = first == null ? Optional.empty() : Optional.of(parseDestination(first));
         var login = SshLoginSettings.of(host, variables, connections);
-        var discovery = new ClusterDiscoverer(terminal, login, SudoPasswordProvider.readSudoPassword(connections));
         return switch (host.isPresent()
-                ? discovery.discover(host.get().address())
-                : discovery.discover(readMemberListFromSnapshot(terminal))) {
-            case ClusterDiscoverer.DiscoveryResult.DiscoveryFailure(var code) -> code.number();
-            case ClusterDiscoverer.DiscoveryResult.DiscoverySuccess(var hosts) -> {
+                ? login.discover(terminal, host.get().address())
+                : login.createDiscoverer(terminal).discover(readMemberListFromSnapshot(terminal))) {
+            case DiscoveryResult.DiscoveryFailure failure -> toExitCode(failure).number();
+            case DiscoveryResult.DiscoverySuccess(var hosts) -> {
                 writeInventory(
                         terminal,
                         login.renderInventory(hosts),
@@ -102,6 +101,10 @@ final class DiscoverCommand implements Callable<Integer> {
                 yield ExitCode.DONE.number();
             }
         };
+    }
+
+    static ExitCode toExitCode(DiscoveryResult.DiscoveryFailure failure) {
+        return failure == DiscoveryResult.DiscoveryFailure.INVALID_LOGIN ? ExitCode.BAD_INPUT : ExitCode.PREFLIGHT;
     }
 
     static SshDestination parseDestination(String text) throws UsageException {

@@ -1,7 +1,6 @@
 package dev.runbook.cli.discovery;
 
 import dev.runbook.api.model.Sha256;
-import dev.runbook.cli.inventory.SudoPasswordProvider;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.Mixins;
@@ -10,6 +9,7 @@ import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cluster.discovery.ClusterDiscoverer.DiscoveryResult;
 import dev.runbook.cluster.discovery.DiscoveredHost;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
@@ -46,17 +46,15 @@ public final class DiscoveredInventories {
                     Mixins.find(command, OutputOptions.class).orElseThrow());
             var first = DiscoverCommand.parseDestination(host);
             var login = SshLoginSettings.of(Optional.of(first), List.of(), connections.get());
-            var found = new ClusterDiscoverer(terminal, login, SudoPasswordProvider.readSudoPassword(connections.get()))
-                    .discover(first.address());
-            switch (found) {
-                case ClusterDiscoverer.DiscoveryResult.DiscoveryFailure(var code) -> {
+            switch (login.discover(terminal, first.address())) {
+                case DiscoveryResult.DiscoveryFailure failure -> {
                     if (runsRunbook) {
                         terminal.printNote(
                                 "To use only this host, without discovering a cluster, add a comma: -i " + host + ",");
                     }
-                    return Optional.of(code);
+                    return Optional.of(DiscoverCommand.toExitCode(failure));
                 }
-                case ClusterDiscoverer.DiscoveryResult.DiscoverySuccess(var hosts) -> {
+                case DiscoveryResult.DiscoverySuccess(var hosts) -> {
                     var text = login.renderInventory(hosts);
                     var file = save(host, text);
                     inventories.set(index, file);

@@ -4,9 +4,13 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.inventory.AnsibleVaultPasswordLoader;
 import dev.runbook.cli.inventory.CliHostConnector;
+import dev.runbook.cli.inventory.FactGatheringProgress;
 import dev.runbook.cli.inventory.SudoPasswordProvider;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cluster.discovery.ClusterDiscoverer;
+import dev.runbook.cluster.discovery.ClusterDiscoverer.DiscoveryResult;
 import dev.runbook.cluster.discovery.InventoryRenderer;
 import dev.runbook.cluster.discovery.InventoryRenderer.ConnectionVariable;
 import dev.runbook.cluster.discovery.MemberHostMatcher;
@@ -18,6 +22,7 @@ import dev.runbook.language.RunbookLoader;
 import dev.runbook.runner.UsageException;
 import dev.runbook.transport.NodeSet;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -93,10 +98,33 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         return InventoryRenderer.render(hosts.membership(), found, variables, LocalDate.now(ZoneOffset.UTC));
     }
 
+    ClusterDiscoverer<UsageException> createDiscoverer(Terminal terminal) throws UsageException {
+        var password = SudoPasswordProvider.readSudoPassword(options);
+        return new ClusterDiscoverer<>(
+                (addresses, problems) -> open(addresses, password, problems),
+                fleet -> FactGatheringProgress.gatherFacts(terminal, fleet, Map.of(), Clock.systemUTC()),
+                createSshConfigHostMatcher(),
+                terminal::printProblems);
+    }
+
+    /** Discovers a cluster. Suggests the first host as a jump host, because unreachable hosts may be on a private network. */
+    DiscoveryResult discover(Terminal terminal, String first) throws UsageException {
+        var result = createDiscoverer(terminal).discover(first);
+        if (result instanceof DiscoveryResult.DiscoverySuccess(var hosts)
+                && hosts.listHosts().stream()
+                        .anyMatch(host -> host.unreachableReason().isPresent())
+                && findVariable("ansible_ssh_common_args").isEmpty()) {
+            terminal.printNote("If these hosts are reachable only from " + first
+                    + ", use it as a jump host: `runbook inventory discover " + formatDestination(first)
+                    + " -e ansible_ssh_common_args='-J " + formatDestination(first) + "' --to inventory.yml`");
+        }
+        return result;
+    }
+
     /**
      * Creates a host object for each address, without connecting. Errors and warnings are added to {@code problems}.
      */
-    NodeSet open(List<String> addresses, Optional<SensitiveString> password, List<Problem> problems)
+    private NodeSet open(List<String> addresses, Optional<SensitiveString> password, List<Problem> problems)
             throws UsageException {
         var values = new ArrayList<String>();
         variables.forEach(variable -> values.add(variable.name() + "=" + variable.value()));
@@ -119,7 +147,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         return new CliHostConnector(options).open(usable, password);
     }
 
-    Predicate<String> createSshConfigHostMatcher() {
+    private Predicate<String> createSshConfigHostMatcher() {
         var surroundings = RunbookTargetOptions.readProcessEnvironment();
         var configFile = findVariable("ansible_ssh_common_args")
                 .flatMap(text -> SshArguments.parse(text).configuration());
@@ -131,7 +159,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
                         .anyMatch(SshConfigFile::definesHost);
     }
 
-    String formatDestination(String address) {
+    private String formatDestination(String address) {
         return findVariable(USER).map(user -> user + "@").orElse("")
                 + address
                 + findVariable(PORT).map(port -> ":" + port).orElse("");

@@ -1,6 +1,7 @@
 package dev.runbook.cli.doctor;
 
-import dev.runbook.backup.catalog.BackupFinder;
+import static dev.runbook.cluster.health.HealthHistory.SAMPLE_INTERVAL;
+
 import dev.runbook.backup.catalog.BackupLocation;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -17,11 +18,9 @@ import dev.runbook.cluster.health.MemberHealth;
 import dev.runbook.controlplane.action.ControlPlaneProbe.BestEffortConsistencyProbe;
 import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.facts.ClusterFacts;
-import dev.runbook.controlplane.model.BackupTarget;
 import dev.runbook.doctor.diagnosis.Diagnoser;
 import dev.runbook.doctor.diagnosis.Diagnosis;
 import dev.runbook.doctor.evidence.Evidence;
-import dev.runbook.formats.crypto.AgeDecryptionKeys;
 import dev.runbook.formats.text.Durations;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.reporting.DiagnosisMetrics;
@@ -41,7 +40,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -57,7 +55,6 @@ import picocli.CommandLine.Option;
                 "Finds out what is wrong with a cluster, and prints the command that fixes it. Exits with status 6 if"
                         + " it finds a problem. Makes no changes.")
 public final class DoctorCommand implements Callable<Integer> {
-    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
     private static final Duration MAX_DURATION = Duration.ofMinutes(10);
 
     @Option(
@@ -140,7 +137,10 @@ public final class DoctorCommand implements Callable<Integer> {
             while (true) {
                 var earlier = hashed;
                 var evidence = gatherEvidence(
-                        session, found -> session.compareCopies(found, latest, earlier), history, intervals);
+                        session,
+                        found -> session.collector().compareCopies(found, latest, earlier),
+                        history,
+                        intervals);
                 if (evidence.facts().largestDatabaseBytes() > BestEffortConsistencyProbe.MAX_HASHED_BYTES) {
                     hashed = Optional.of(evidence.members());
                 }
@@ -162,7 +162,7 @@ public final class DoctorCommand implements Callable<Integer> {
             throws InterruptedException {
         var cancelled = new CountDownLatch(1);
         Function<ClusterFacts, List<MemberHealth>> measure =
-                facts -> measureMemberHealth(session, facts, history, watch ? 0 : intervals, cancelled);
+                facts -> history.measure(session.nodes(), facts, watch ? 0 : intervals, cancelled);
         var running = new ArrayList<Supplier<List<MemberHealth>>>();
         try {
             var first = session.collectEvidence(List.of(), !watch, facts -> {
@@ -191,28 +191,6 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    /** Takes one sample, and then one more after each of the given number of intervals. */
-    private static List<MemberHealth> measureMemberHealth(
-            DoctorSession session,
-            ClusterFacts facts,
-            HealthHistory history,
-            long intervals,
-            CountDownLatch cancelled) {
-        long next = System.nanoTime();
-        try {
-            for (long count = 0; count <= intervals; count++) {
-                history.addSample(session.nodes(), facts);
-                next += SAMPLE_INTERVAL.toNanos();
-                if (count < intervals && cancelled.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-                    break;
-                }
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
-        return history.computeHealth();
-    }
-
     private static ExitCode determineExitCode(Evidence evidence, Diagnosis diagnosis) {
         if (evidence.hosts().isEmpty()) {
             return ExitCode.PREFLIGHT;
@@ -228,23 +206,8 @@ public final class DoctorCommand implements Callable<Integer> {
                 backups.contains("://")
                         ? backups
                         : Path.of(backups).toAbsolutePath().normalize().toString());
-        var connector = new BackupStoreConnector(keys, connections);
-        try (var store = connector.openStore(location.store())) {
-            var found =
-                    BackupFinder.findBackup(store, location.choice(), connector.readAllowedSigners(), Instant.now());
-            found.notes().forEach(terminal::printNote);
-            var keyOptions = new ArrayList<>(keys.toArguments());
-            if (found.backup().isEncrypted() && connector.readAgeIdentities().equals(AgeDecryptionKeys.NONE)) {
-                keyOptions.addAll(List.of("--identity", "KEY_FILE"));
-            }
-            var all = new ArrayList<>(List.of(LatestBackup.of(location.store(), found.backup(), keyOptions)));
-            for (var name : found.uncontinued()) {
-                var selector = new BackupLocation.BackupSelector.BackupNameSelector(name, BackupTarget.SNAPSHOT);
-                var earlier = BackupFinder.findBackup(store, selector, connector.readAllowedSigners(), Instant.now());
-                all.add(LatestBackup.of(location.store(), earlier.backup(), keyOptions));
-            }
-            return all;
-        }
+        return LatestBackup.find(
+                location, new BackupStoreConnector(keys, connections), keys.toArguments(), terminal::printNote);
     }
 
     private void printDiagnosis(Terminal terminal, Evidence evidence, Diagnosis diagnosis, HealthHistory history)

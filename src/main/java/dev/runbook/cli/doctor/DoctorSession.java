@@ -8,8 +8,6 @@ import dev.runbook.cli.inventory.SudoPasswordProvider;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cluster.facts.RunningClusterReader;
-import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.doctor.diagnosis.Diagnoser;
 import dev.runbook.doctor.diagnosis.Diagnosis;
@@ -23,7 +21,6 @@ import dev.runbook.inventory.source.SudoPasswordAvailability;
 import dev.runbook.runner.LockOwnerName;
 import dev.runbook.runner.ProgressTracker;
 import dev.runbook.runner.UsageException;
-import dev.runbook.steps.shared.LatestBackup;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -112,20 +109,6 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
                                 + " s before a second examination, because " + reason + "."));
     }
 
-    /**
-     * Compares the members with each other and with the backups.
-     *
-     * @param backups the latest backup, followed by the earlier backups whose writes it may lack
-     * @param earlier a comparison of the members to use instead, because hashing a large database delays writes
-     */
-    Evidence compareCopies(Evidence evidence, List<LatestBackup> backups, Optional<MemberComparison> earlier) {
-        var reader = new RunningClusterReader(nodes(), evidence.facts());
-        var compared = backups.stream()
-                .map(backup -> backup.withCluster(reader.readFingerprint(backup.data())))
-                .toList();
-        return evidence.withCopies(earlier.orElseGet(reader::compareMembers), LatestBackup.select(compared));
-    }
-
     /** A diagnosis with the latest evidence on which it rests. */
     record Examination(Evidence evidence, Diagnosis diagnosis) {}
 
@@ -145,7 +128,7 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
         terminal.printNote("Examining the hosts again in " + Diagnoser.CONFIRMATION_PAUSE.toSeconds()
                 + " s to confirm the diagnosis.");
         Thread.sleep(Diagnoser.CONFIRMATION_PAUSE);
-        var repeated = compareCopies(
+        var repeated = collector.compareCopies(
                 collectEvidence(List.of(), false), evidence.backup().stream().toList(), Optional.empty());
         return new Examination(repeated, Diagnoser.diagnose(repeated, Optional.of(evidence), commands, expiryWarning));
     }

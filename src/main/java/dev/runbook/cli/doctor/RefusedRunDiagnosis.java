@@ -58,7 +58,8 @@ public final class RefusedRunDiagnosis {
             return;
         }
         try (var session = opened.get()) {
-            var evidence = session.compareCopies(session.collectEvidence(problems, false), List.of(), Optional.empty());
+            var evidence = session.collector()
+                    .compareCopies(session.collectEvidence(problems, false), List.of(), Optional.empty());
             var diagnosis = session.diagnose(evidence, DoctorSession.DEFAULT_EXPIRY_WARNING)
                     .diagnosis();
             if (evidence.facts().members().isEmpty()

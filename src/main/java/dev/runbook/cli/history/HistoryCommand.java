@@ -1,5 +1,6 @@
 package dev.runbook.cli.history;
 
+import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -9,13 +10,15 @@ import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.snapshot.DecryptionOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
-import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cluster.facts.ClusterLogs;
+import dev.runbook.cluster.facts.LoadedHistory;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.encryption.EncryptionConfiguration;
 import dev.runbook.etcd.history.ChangeHistory;
 import dev.runbook.etcd.history.ChangeSummarizer;
 import dev.runbook.etcd.history.UnreachablePointException;
+import dev.runbook.formats.io.TemporaryDirectory;
 import dev.runbook.objects.search.BackupSearch;
 import dev.runbook.objects.search.SnapshotHistory;
 import dev.runbook.runner.UsageException;
@@ -103,9 +106,11 @@ public final class HistoryCommand implements Callable<Integer> {
             return ExitCode.BAD_INPUT.number();
         }
         try (var session = opened.get();
-                var directory = TemporaryDirectory.create()) {
-            var loaded =
-                    LoadedHistory.read(terminal, session, from, new BackupStoreConnector(keys, connections), directory);
+                var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+            var backups = new BackupDownloadCache(
+                    terminal::printNote, new BackupStoreConnector(keys, connections), directory, true);
+            var loaded = LoadedHistory.read(
+                    new ClusterLogs(session.fleet(), session.facts()), from, backups, terminal::printNote);
             print(terminal, loaded.changes(), loaded.snapshot(), decryption.loadConfiguration(terminal, session));
         }
         return ExitCode.DONE.number();

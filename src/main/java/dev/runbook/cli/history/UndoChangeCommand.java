@@ -1,5 +1,6 @@
 package dev.runbook.cli.history;
 
+import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -7,10 +8,12 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.snapshot.DecryptionOptions;
-import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cluster.facts.ClusterLogs;
+import dev.runbook.cluster.facts.LoadedHistory;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.history.UnreachablePointException;
+import dev.runbook.formats.io.TemporaryDirectory;
 import dev.runbook.objects.undelete.UndeleteOptions;
 import dev.runbook.objects.undelete.UndoPlanner;
 import dev.runbook.runner.UsageException;
@@ -100,10 +103,12 @@ public final class UndoChangeCommand implements Callable<Integer> {
         var terminal = Terminal.forCurrentProcess(output);
         try (var session = ClusterSession.openControlPlane(terminal, inventory.requireInventories(), connections)
                         .orElseThrow(() -> new UsageException("the inventory is invalid"));
-                var directory = TemporaryDirectory.create();
+                var directory = TemporaryDirectory.create(Terminal::printWarningAtExit);
                 var client = api.connect(terminal, Optional.of(session))) {
+            var backups = new BackupDownloadCache(
+                    terminal::printNote, new BackupStoreConnector(keys, connections), directory, true);
             var history = LoadedHistory.read(
-                            terminal, session, from, new BackupStoreConnector(keys, connections), directory)
+                            new ClusterLogs(session.fleet(), session.facts()), from, backups, terminal::printNote)
                     .changes();
             if (first <= history.firstRevision() || last > history.lastRevision()) {
                 throw new UsageException(

@@ -11,7 +11,8 @@ import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
-import dev.runbook.cli.terminal.TemporaryDirectory;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.io.TemporaryDirectory;
 import dev.runbook.formats.text.Durations;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.reports.SimulationResultFormatter;
@@ -56,7 +57,7 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         var reporting = ReportCollector.of(options, clock, "prove");
         return reporting
                 .runAndWriteReports(() -> {
-                    try (var directory = TemporaryDirectory.create()) {
+                    try (var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
                         return simulateFailures(reporting, clock, directory);
                     }
                 })

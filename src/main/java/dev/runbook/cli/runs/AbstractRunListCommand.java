@@ -1,7 +1,6 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.cli.apply.DecryptedFileCleaner;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOverrideOptions;
@@ -13,6 +12,7 @@ import dev.runbook.reports.RunHistoryFormatter;
 import dev.runbook.reports.RunStatusFormatter;
 import dev.runbook.reports.json.JsonOutputEnums;
 import dev.runbook.reports.json.RunJsonOutputMapper;
+import dev.runbook.runner.DecryptedFileCleaner;
 import dev.runbook.runner.RunLock;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;

@@ -1,6 +1,5 @@
 package dev.runbook.cli.runs;
 
-import dev.runbook.cli.apply.DecryptedFileCleaner;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.InventoryOverrideOptions;
 import dev.runbook.cli.options.OptionValues;
@@ -9,6 +8,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.runner.CleanupPlan;
+import dev.runbook.runner.DecryptedFileCleaner;
 import dev.runbook.runner.Engine;
 import dev.runbook.runner.UsageException;
 import java.time.Clock;

@@ -62,10 +62,10 @@ record RemoteRunLister(Terminal terminal, InventoryConnectionFactory hosts) {
                     "use --from-node to specify another host of the run")));
             return;
         }
-        if (!events.isEmpty() && RunOwnershipTransfer.isPartlyApplied(journal)) {
-            events.add(new RunEvent.RunEnded(events.getFirst().at(), RunEvent.ExitState.PARTLY_APPLIED));
-        } else if (holder.isEmpty() && !events.isEmpty() && RunOwnershipTransfer.hasRollbackStarted(journal)) {
-            events.add(new RunEvent.RunEnded(events.getFirst().at(), RunEvent.ExitState.ROLLED_BACK));
+        if (!events.isEmpty()) {
+            RunOwnershipTransfer.findEnding(journal, run)
+                    .ifPresent(ending ->
+                            events.add(new RunEvent.RunEnded(events.getFirst().at(), ending)));
         }
         // The host's journal does not record whether the final steps succeeded, so report only that the run has ended.
         boolean ended = holder.isEmpty()

@@ -1,6 +1,5 @@
 package dev.runbook.cli.runs;
 
-import dev.runbook.cli.apply.DecryptedFileCleaner;
 import dev.runbook.cli.apply.RunProgressPrinter;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.ExitCode;
@@ -8,6 +7,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.reports.FailureFormatter;
 import dev.runbook.reports.json.RunJsonOutputMapper;
+import dev.runbook.runner.DecryptedFileCleaner;
 import dev.runbook.runner.Engine;
 import dev.runbook.runner.PreviousRun;
 import dev.runbook.runner.RunResult;

@@ -1,11 +1,11 @@
 package dev.runbook.cli.runs;
 
-import dev.runbook.cli.apply.DowntimeEstimate;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportFile;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.recovery.DowntimeEstimate;
 import dev.runbook.reports.RunHistoryFormatter;
 import dev.runbook.reports.html.RunReportPage;
 import dev.runbook.reports.json.RunJsonOutputMapper;

@@ -4,10 +4,10 @@ import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
-import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.SnapshotFile;
+import dev.runbook.formats.io.TemporaryDirectory;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +23,8 @@ public record SnapshotArgument(String text) {
             throws InvalidSnapshotException, UsageException, IOException {
         try (var scratch = new TemporaryDirectory(
                 TemporaryDirectory.generatePathIn(TemporaryDirectory.systemTempDirectory()),
-                TemporaryDirectory::delete)) {
+                TemporaryDirectory::delete,
+                Terminal::printWarningAtExit)) {
             var backups = new BackupDownloadCache(
                     terminal::printNote, new BackupStoreConnector(keys, new ConnectionOptions()), scratch, true);
             var local = backups.resolveLocalPath(text).orElseGet(() -> Path.of(text));

@@ -268,6 +268,11 @@ public final class Terminal {
         printLine(err, completeSuggestedCommands(text));
     }
 
+    /** Prints a warning from a shutdown hook, which may run after the command has returned. */
+    public static void printWarningAtExit(String text) {
+        System.err.println("runbook: " + text);
+    }
+
     public void printProblems(List<Problem> found) {
         var problems = found.stream().map(this::completeSuggestedCommands).toList();
         if (json) {

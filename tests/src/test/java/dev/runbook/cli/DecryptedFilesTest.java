@@ -2,7 +2,6 @@ package dev.runbook.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.apply.DecryptedFileCleaner;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliProcess;
 import dev.runbook.cli.testing.CliResult;
@@ -11,6 +10,7 @@ import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SimulatedBackup;
 import dev.runbook.formats.crypto.AgeRecipients;
 import dev.runbook.formats.crypto.EncodingStreams;
+import dev.runbook.runner.DecryptedFileCleaner;
 import dev.runbook.runner.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;

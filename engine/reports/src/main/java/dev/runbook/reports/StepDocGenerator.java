@@ -3,6 +3,7 @@ package dev.runbook.reports;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.StepType;
+import dev.runbook.language.bind.ParameterSchemaFactory;
 import dev.runbook.reports.json.JsonLinesWriter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -49,7 +50,7 @@ public final class StepDocGenerator {
         var defaultValue =
                 Optional.ofNullable(component.getAnnotation(Default.class)).map(Default::value);
         return new StepField(
-                toSnakeCase(component.getName()),
+                ParameterSchemaFactory.toYamlName(component.getName()),
                 describeType(component.getGenericType()),
                 defaultValue.isEmpty() && !(component.getGenericType() instanceof ParameterizedType),
                 defaultValue,
@@ -85,9 +86,5 @@ public final class StepDocGenerator {
             case "SecretText" -> "string";
             default -> plain.getSimpleName().toLowerCase(Locale.ROOT);
         };
-    }
-
-    private static String toSnakeCase(String name) {
-        return name.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT);
     }
 }

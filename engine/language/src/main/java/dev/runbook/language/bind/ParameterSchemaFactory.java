@@ -76,8 +76,19 @@ public final class ParameterSchemaFactory {
      * Converts the name of a Java record component to snake case. For example, {@code skipHashCheck} becomes
      * {@code skip_hash_check}.
      */
-    static String toYamlName(String component) {
+    public static String toYamlName(String component) {
         return WORD_START.matcher(component).replaceAll("_$1").toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns a component of a record, which a plugin need not have made public. */
+    public static Object readComponent(Record record, RecordComponent component) {
+        try {
+            var accessor = component.getAccessor();
+            accessor.setAccessible(true);
+            return accessor.invoke(record);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot read " + component + " of " + record.getClass(), e);
+        }
     }
 
     private static ParameterSchema.ParameterField toField(RecordComponent component) {

@@ -7,7 +7,6 @@ import dev.runbook.formats.jinja.JinjaValue;
 import dev.runbook.language.expression.EvaluationResult;
 import dev.runbook.language.expression.ExpressionScope;
 import dev.runbook.language.expression.Template;
-import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,8 +30,8 @@ record StaticParameterConverter(Map<String, Object> inputs) {
     static List<ParameterValue> extractRecordComponents(ParameterSchema.RecordSchema shape, ParameterValue slot) {
         if (slot instanceof ParameterValue.ConstantParameter(Record instance)) {
             return Arrays.stream(shape.type().getRecordComponents())
-                    .<ParameterValue>map(
-                            component -> new ParameterValue.ConstantParameter(readRecordComponent(component, instance)))
+                    .<ParameterValue>map(component -> new ParameterValue.ConstantParameter(
+                            ParameterSchemaFactory.readComponent(instance, component)))
                     .toList();
         }
         return slot instanceof ParameterValue.RecordParameter fields ? fields.components() : List.of();
@@ -96,7 +95,7 @@ record StaticParameterConverter(Map<String, Object> inputs) {
                 for (var component : instance.getClass().getRecordComponents()) {
                     fields.put(
                             ParameterSchemaFactory.toYamlName(component.getName()),
-                            convertConstant(readRecordComponent(component, instance)));
+                            convertConstant(ParameterSchemaFactory.readComponent(instance, component)));
                 }
                 yield new RawStepParameter.MappingValue(fields);
             }
@@ -114,16 +113,5 @@ record StaticParameterConverter(Map<String, Object> inputs) {
                                 instanceof EvaluationResult.EvaluatedValue(var value)
                 ? convertConstant(value)
                 : unevaluated;
-    }
-
-    private static Object readRecordComponent(RecordComponent component, Record instance) {
-        try {
-            var accessor = component.getAccessor();
-            // Make the accessor callable, because the parameter record of a step type may be non-public.
-            accessor.setAccessible(true);
-            return accessor.invoke(instance);
-        } catch (ReflectiveOperationException impossible) {
-            throw new IllegalStateException("cannot read record component " + component, impossible);
-        }
     }
 }

@@ -4,6 +4,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.model.BackupStoreFile;
+import dev.runbook.language.bind.ParameterSchemaFactory;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
@@ -49,6 +50,6 @@ public record ControllerAccessFinder(Path runDirectory, Predicate<Effect.ReadsCo
 
     private boolean hasComponentThatRefersToController(Record record) {
         return Arrays.stream(record.getClass().getRecordComponents())
-                .anyMatch(component -> refersToController(LocalPathRewriter.read(record, component)));
+                .anyMatch(component -> refersToController(ParameterSchemaFactory.readComponent(record, component)));
     }
 }

@@ -2,6 +2,7 @@ package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
+import dev.runbook.language.bind.ParameterSchemaFactory;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
@@ -68,7 +69,7 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
             return action;
         }
         var values = Arrays.stream(components)
-                .map(component -> read((Record) action, component))
+                .map(component -> ParameterSchemaFactory.readComponent((Record) action, component))
                 .map(value ->
                         value instanceof Path path ? findFile(action, path).orElseGet(() -> toLocalPath(path)) : value)
                 .toArray();
@@ -86,17 +87,6 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
                 .filter(read -> read.source().equals(source))
                 .findFirst()
                 .map(read -> files.get(read.sha256()));
-    }
-
-    /** Returns a component of a record, which a plugin need not have made public. */
-    static Object read(Record record, RecordComponent component) {
-        try {
-            var accessor = component.getAccessor();
-            accessor.setAccessible(true);
-            return accessor.invoke(record);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot read " + component + " of " + record.getClass(), e);
-        }
     }
 
     private Path toLocalPath(Path path) {

@@ -156,9 +156,16 @@ public final class RunOwnershipTransfer {
         return ReconstructedJournal.containsRollbackStart(RunProgressJournalEntries.dropEarlierAttempts(journal));
     }
 
-    /** Returns whether a host's journal shows that the run was ended at a checkpoint. */
-    public static boolean isPartlyApplied(NodeJournal journal) {
-        return journal.hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED);
+    /** Returns how a run has ended, if a host's journal shows it. The journal does not record a success. */
+    public static Optional<RunEvent.ExitState> findEnding(NodeJournal journal, String run) {
+        if (journal.hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED)) {
+            return Optional.of(RunEvent.ExitState.PARTLY_APPLIED);
+        }
+        boolean isLocked =
+                journal.holder().filter(claim -> claim.run().equals(run)).isPresent();
+        return !isLocked && hasRollbackStarted(journal)
+                ? Optional.of(RunEvent.ExitState.ROLLED_BACK)
+                : Optional.empty();
     }
 
     /** Returns whether a host's journal contains the run's commit record and no later rollback. */

@@ -1,4 +1,4 @@
-/** Reverts committed restores and etcd upgrades. */
+/** Uses the records of earlier runs to revert restores and etcd upgrades, and to estimate downtime. */
 @NullMarked
 package dev.runbook.recovery;
 

@@ -11,6 +11,7 @@ import dev.runbook.controlplane.step.SignatureStatus;
 import dev.runbook.controlplane.step.SnapshotFacts;
 import dev.runbook.formats.crypto.BackupCryptoException;
 import dev.runbook.formats.io.OwnerOnly;
+import dev.runbook.formats.io.TemporaryDirectory;
 import dev.runbook.formats.text.ByteSizeFormatter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ import java.util.function.Consumer;
 public final class BackupDownloadCache implements RemoteFileResolver, BackupResolver {
     private final Consumer<String> notes;
     private final BackupAccess access;
-    private final ScratchDirectory scratch;
+    private final TemporaryDirectory scratch;
 
     private final Map<Path, String> backupUrls = new LinkedHashMap<>();
     /** The locations in the backup store of the snapshots that hosts can download directly. */
@@ -48,19 +49,11 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
 
     private final boolean downloads;
 
-    /** The private directory for the downloaded files. Its owner deletes it. */
-    public interface ScratchDirectory {
-        Path path();
-
-        /** Creates the directory if it is missing, and returns its path. */
-        Path ensureExists() throws IOException;
-    }
-
     /**
      * Creates a backup cache in the temporary directory. Snapshots are downloaded only if {@code downloads} is true.
      */
     public BackupDownloadCache(
-            Consumer<String> notes, BackupAccess access, ScratchDirectory scratch, boolean downloads) {
+            Consumer<String> notes, BackupAccess access, TemporaryDirectory scratch, boolean downloads) {
         this.downloads = downloads;
         this.notes = notes;
         this.access = access;

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -53,6 +54,39 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
                             : new PruneDecision(backup, decision.kept(), decision.reason());
                 })
                 .toList();
+    }
+
+    /**
+     * Decides, and deletes the backups that are not kept.
+     *
+     * @param named the backups to delete even if the policy keeps them
+     * @param deletes whether to delete anything, instead of only reporting the decisions
+     * @param results receives each decision once it was carried out, with the result of {@link #deleteBackup}
+     * @return whether the store has refused to delete any object
+     */
+    public boolean prune(
+            BackupStore store,
+            RetentionPolicy policy,
+            List<String> named,
+            boolean deletes,
+            BiConsumer<PruneDecision, List<String>> results)
+            throws BackupStoreException {
+        boolean refused = false;
+        for (var byPolicy : decideWhichBackupsToKeep(policy, Instant.now())) {
+            var backup = byPolicy.backup();
+            var decision = named.contains(backup.name().baseName())
+                    ? new PruneDecision(backup, false, "named by --delete")
+                    : byPolicy;
+            var refusals = deletes && !decision.kept() ? deleteBackup(store, backup) : List.<String>of();
+            refused |= !refusals.isEmpty();
+            results.accept(decision, refusals);
+        }
+        if (deletes) {
+            for (var leftover : findBackupsWithObsoleteCheckResults()) {
+                refused |= !deleteBackup(store, leftover).isEmpty();
+            }
+        }
+        return refused;
     }
 
     /**

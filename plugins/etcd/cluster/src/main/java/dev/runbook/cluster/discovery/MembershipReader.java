@@ -1,9 +1,8 @@
 package dev.runbook.cluster.discovery;
 
-import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.cluster.facts.RemoteDatabase;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.facts.ApiServerFacts;
@@ -13,7 +12,6 @@ import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.etcd.bbolt.CorruptPageException;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.bbolt.RemoteBboltFile;
 import dev.runbook.etcd.identity.Member;
 import dev.runbook.etcd.identity.MemberId;
 import dev.runbook.etcd.objects.StoredObject;
@@ -22,7 +20,6 @@ import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.etcd.store.MvccKeyValue;
 import dev.runbook.transport.Node;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +28,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads the cluster membership from a host's own etcd member, or from the members that its API server uses. */
 public record MembershipReader(Node node, HostFacts facts) {
-    private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     /** Matches the key of an API server's lease, under any {@code --etcd-prefix}. */
     private static final Pattern LEASE = Pattern.compile("(/[^/]+){1,2}/masterleases/[^/]+");
@@ -163,10 +159,11 @@ public record MembershipReader(Node node, HostFacts facts) {
     /** Reads the member list from the database of an unreachable member, fetching only a few pages. */
     static ClusterMembership readMemberList(Node node, String path)
             throws NodeUnreachableException, MissingDatabaseException {
-        if (readBlocks(node, path, 0, 1).length == 0) {
+        var file = new RemoteDatabase(node, path);
+        if (!file.isReadable()) {
             throw new MissingDatabaseException();
         }
-        var database = openDatabase(node, path);
+        var database = file.open();
         var removed = database.readBucketEntries("members_removed");
         var members = new ArrayList<MemberStatusResult.ClusterMember>();
         database.readBucketEntries("members").forEach((id, json) -> {
@@ -181,24 +178,6 @@ public record MembershipReader(Node node, HostFacts facts) {
                 members,
                 List.of(),
                 List.of());
-    }
-
-    /** Opens a database on a host, whose pages are fetched on demand. */
-    public static RemoteBboltFile<NodeUnreachableException> openDatabase(Node node, String path)
-            throws NodeUnreachableException {
-        return RemoteBboltFile.open((offset, length) -> {
-            long first = offset / HostQuery.FileBlocksQuery.BLOCK_BYTES;
-            long last = (offset + length - 1) / HostQuery.FileBlocksQuery.BLOCK_BYTES;
-            return readBlocks(node, path, first, Math.toIntExact(last - first + 1));
-        });
-    }
-
-    private static byte[] readBlocks(Node node, String path, long first, int count) throws NodeUnreachableException {
-        return node.query(List.of(new HostQuery.FileBlocksQuery(path, first, count)), DEADLINE)
-                                .getFirst()
-                        instanceof HostQueryResult.BinaryContent content
-                ? content.toByteArray()
-                : new byte[0];
     }
 
     /** Reads the cluster membership from a snapshot. {@code name} is the snapshot's name as the user provided it. */

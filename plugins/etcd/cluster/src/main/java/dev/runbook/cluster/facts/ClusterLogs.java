@@ -88,12 +88,12 @@ public final class ClusterLogs {
         return List.copyOf(failures);
     }
 
-    public boolean hasCopies() {
+    boolean hasCopies() {
         return logs.keySet().stream().anyMatch(log -> log.copy().isPresent());
     }
 
     /** Returns whether the files of some log reach back to a backup. */
-    public boolean canReach(BackupResolver.StoredSnapshot backup) {
+    boolean canReach(BackupResolver.StoredSnapshot backup) {
         return logs.values().stream()
                 .anyMatch(reach -> reach.isOfCluster(backup.clusterId()) && reach.reachesBackTo(backup.taken()));
     }

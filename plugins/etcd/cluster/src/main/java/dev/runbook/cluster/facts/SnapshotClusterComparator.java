@@ -1,7 +1,6 @@
 package dev.runbook.cluster.facts;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.cluster.discovery.MembershipReader;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.facts.ClusterFacts;
@@ -162,7 +161,7 @@ public final class SnapshotClusterComparator {
             throws InvalidSnapshotException {
         var changes = new ArrayList<String>();
         try {
-            var database = MembershipReader.openDatabase(node, path);
+            var database = new RemoteDatabase(node, path).open();
             for (var bucket : List.of(
                     Map.entry("authUsers", "etcd user"),
                     Map.entry("authRoles", "etcd role"),

@@ -3,13 +3,18 @@ package dev.runbook.cluster.health;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.transport.NodeSet;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /** The recent health samples of a cluster. */
 public final class HealthHistory {
+    public static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
+
     /** The maximum number of intervals that are kept for graphs. */
     private static final int MAX_INTERVALS = 1800;
 
@@ -21,14 +26,36 @@ public final class HealthHistory {
     private final Deque<Interval> intervals = new ArrayDeque<>();
     private Instant lastSampled;
 
-    /** Creates an empty history. {@link #computeHealth} covers the given number of intervals between samples. */
+    /** Creates an empty history. The result of {@link #measure} covers the given number of intervals between samples. */
     public HealthHistory(long windowIntervals, Clock clock) {
         this.windowIntervals = windowIntervals;
         this.clock = clock;
         this.lastSampled = clock.instant();
     }
 
-    public void addSample(NodeSet nodes, ClusterFacts facts) {
+    /**
+     * Takes one sample, and then one more after each of the given number of intervals.
+     *
+     * @param cancelled ends the measurement early when it reaches zero
+     * @return the health of each member during the window
+     */
+    public List<MemberHealth> measure(NodeSet nodes, ClusterFacts facts, long count, CountDownLatch cancelled) {
+        long next = System.nanoTime();
+        try {
+            for (long taken = 0; taken <= count; taken++) {
+                addSample(nodes, facts);
+                next += SAMPLE_INTERVAL.toNanos();
+                if (taken < count && cancelled.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    break;
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return window.getLast().computeHealthSince(window.getFirst());
+    }
+
+    private void addSample(NodeSet nodes, ClusterFacts facts) {
         var sample = HealthSample.collect(nodes, facts, clock);
         if (!window.isEmpty()) {
             intervals.add(new Interval(lastSampled, sample.computeHealthSince(window.getLast())));
@@ -41,11 +68,6 @@ public final class HealthHistory {
         if (intervals.size() > MAX_INTERVALS) {
             intervals.removeFirst();
         }
-    }
-
-    /** Returns the health of each member during the window. Requires at least one sample. */
-    public List<MemberHealth> computeHealth() {
-        return window.getLast().computeHealthSince(window.getFirst());
     }
 
     /** Returns the health of each member in each interval since {@link #start}, oldest first. */

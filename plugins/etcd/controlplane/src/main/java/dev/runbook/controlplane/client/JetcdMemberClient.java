@@ -16,18 +16,20 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Reads from one etcd member through the jetcd client library. */
-record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics) implements EtcdMemberClient {
+record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics, Optional<MemberTunnel> tunnel)
+        implements EtcdMemberClient {
 
     @FunctionalInterface
     private interface EtcdRequest<T> {
         T send() throws EtcdClientException;
     }
 
-    private static <T> T executeRequest(EtcdRequest<T> request) throws MemberUnreachableException {
+    private <T> T executeRequest(EtcdRequest<T> request) throws MemberUnreachableException {
         try {
             return request.send();
         } catch (EtcdClientException e) {
-            throw toMemberUnreachableException(e);
+            var failure = toMemberUnreachableException(e);
+            throw tunnel.map(used -> used.recordFailure(failure)).orElse(failure);
         }
     }
 
@@ -142,6 +144,10 @@ record JetcdMemberClient(ReadOnlyEtcdClient reader, MetricsClient metrics) imple
 
     @Override
     public void close() {
+        tunnel.ifPresentOrElse(used -> used.release(this), this::closeConnection);
+    }
+
+    void closeConnection() {
         reader.close();
     }
 

@@ -25,10 +25,11 @@ public final class JetcdMemberDialer implements MemberDialer {
     public static final Duration DEADLINE = Duration.ofSeconds(10);
 
     @Override
-    public EtcdMemberClient dial(MemberEndpoint route) throws MemberUnreachableException {
+    public EtcdMemberClient dial(MemberEndpoint route, Optional<MemberTunnel> tunnel)
+            throws MemberUnreachableException {
         try {
             var tls = loadTlsMaterial(route);
-            return new JetcdMemberClient(open(route, tls), new MetricsClient(route, tls));
+            return new JetcdMemberClient(open(route, tls), new MetricsClient(route, tls), tunnel);
         } catch (EtcdClientException e) {
             throw JetcdMemberClient.toMemberUnreachableException(e);
         }

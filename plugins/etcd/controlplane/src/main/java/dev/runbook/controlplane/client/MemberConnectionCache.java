@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 final class MemberConnectionCache {
     private static final int IDLE_TIMEOUT_SECONDS = 2;
 
-    private final Map<EtcdConnectionConfig, TunnelledMemberClient> connections = new HashMap<>();
+    private final Map<EtcdConnectionConfig, JetcdMemberClient> connections = new HashMap<>();
     private boolean disabled;
 
     /**
@@ -24,7 +24,7 @@ final class MemberConnectionCache {
      *
      * @throws MemberUnreachableException if the member hangs, because a new connection would only time out again
      */
-    Optional<TunnelledMemberClient> takeConnection(EtcdConnectionConfig access) throws MemberUnreachableException {
+    Optional<JetcdMemberClient> takeConnection(EtcdConnectionConfig access) throws MemberUnreachableException {
         var known = remove(access);
         if (known.isEmpty()) {
             return known;
@@ -41,11 +41,11 @@ final class MemberConnectionCache {
         }
     }
 
-    private synchronized Optional<TunnelledMemberClient> remove(EtcdConnectionConfig access) {
+    private synchronized Optional<JetcdMemberClient> remove(EtcdConnectionConfig access) {
         return Optional.ofNullable(connections.remove(access));
     }
 
-    void put(EtcdConnectionConfig access, TunnelledMemberClient reader) {
+    void put(EtcdConnectionConfig access, JetcdMemberClient reader) {
         if (!tryAddConnection(access, reader)) {
             reader.closeConnection();
             return;
@@ -59,11 +59,11 @@ final class MemberConnectionCache {
     }
 
     /** Adds a connection unless caching is disabled or the member already has a cached connection. */
-    private synchronized boolean tryAddConnection(EtcdConnectionConfig access, TunnelledMemberClient reader) {
+    private synchronized boolean tryAddConnection(EtcdConnectionConfig access, JetcdMemberClient reader) {
         return !disabled && connections.putIfAbsent(access, reader) == null;
     }
 
-    private synchronized boolean evict(EtcdConnectionConfig access, TunnelledMemberClient reader) {
+    private synchronized boolean evict(EtcdConnectionConfig access, JetcdMemberClient reader) {
         return connections.remove(access, reader);
     }
 
@@ -74,7 +74,7 @@ final class MemberConnectionCache {
     }
 
     synchronized void close() {
-        connections.values().forEach(TunnelledMemberClient::closeConnection);
+        connections.values().forEach(JetcdMemberClient::closeConnection);
         connections.clear();
     }
 }

@@ -19,7 +19,8 @@ public interface MemberDialer extends HostService.Factory {
         return new TunnelledMemberConnector(node, this);
     }
 
-    EtcdMemberClient dial(MemberEndpoint route) throws MemberUnreachableException;
+    /** Opens a client. {@code tunnel} is the SSH tunnel that the route leads to, or empty for a direct connection. */
+    EtcdMemberClient dial(MemberEndpoint route, Optional<MemberTunnel> tunnel) throws MemberUnreachableException;
 
     /**
      * Streams a snapshot to the target at the rate that the target accepts, and verifies the trailing SHA-256.

@@ -51,11 +51,9 @@ public final class TunnelledMemberConnector implements MemberConnector, HostServ
         }
         var tls = loadTlsCredentials(access);
         var tunnel = node.getOrOpenTunnel(access.host(), access.port());
-        return new TunnelledMemberClient(
-                dialer.dial(new MemberDialer.MemberEndpoint(tunnel.host(), tunnel.port(), access, tls)),
-                access,
-                tunnel,
-                connectionCache);
+        return dialer.dial(
+                new MemberDialer.MemberEndpoint(tunnel.host(), tunnel.port(), access, tls),
+                Optional.of(new MemberTunnel(access, tunnel, connectionCache)));
     }
 
     /** Disables caching of etcd connections, because an idle connection slows down the shutdown of a member. */
@@ -86,7 +84,7 @@ public final class TunnelledMemberConnector implements MemberConnector, HostServ
                     deadline,
                     progress);
         } catch (MemberUnreachableException e) {
-            throw TunnelledMemberClient.withTunnelError(e, access, tunnel);
+            throw new MemberTunnel(access, tunnel, connectionCache).recordFailure(e);
         }
     }
 

@@ -26,7 +26,9 @@ class MemberComparisonTest {
                 int port = (name.equals("c") ? lacking : full).clientPort;
                 var access = new EtcdConnectionConfig("127.0.0.1", port, Optional.empty());
                 return new JetcdMemberDialer()
-                        .dial(new MemberDialer.MemberEndpoint("127.0.0.1", port, access, Optional.empty()));
+                        .dial(
+                                new MemberDialer.MemberEndpoint("127.0.0.1", port, access, Optional.empty()),
+                                Optional.empty());
             };
             var names = List.of("a", "b", "c");
             repeat(full, "put", writes);

@@ -33,9 +33,10 @@ class MemberConnectionReuseTest {
     /** An etcd connection factory that counts the connections it opens. */
     private record CountingDialer(MemberDialer members, AtomicInteger dials) implements MemberDialer {
         @Override
-        public EtcdMemberClient dial(MemberEndpoint route) throws MemberUnreachableException {
+        public EtcdMemberClient dial(MemberEndpoint route, Optional<MemberTunnel> tunnel)
+                throws MemberUnreachableException {
             dials.incrementAndGet();
-            return members.dial(route);
+            return members.dial(route, tunnel);
         }
 
         @Override

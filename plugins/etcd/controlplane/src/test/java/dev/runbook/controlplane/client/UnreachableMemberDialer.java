@@ -5,13 +5,15 @@ import dev.runbook.etcd.client.SnapshotProgressListener;
 import dev.runbook.etcd.client.SnapshotTransferResult;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Optional;
 
 /** An etcd connection factory that always fails, for tests that do not use etcd. */
 public enum UnreachableMemberDialer implements MemberDialer {
     INSTANCE;
 
     @Override
-    public EtcdMemberClient dial(MemberEndpoint route) throws MemberUnreachableException {
+    public EtcdMemberClient dial(MemberEndpoint route, Optional<MemberTunnel> tunnel)
+            throws MemberUnreachableException {
         throw new MemberUnreachableException("there is no etcd in this test");
     }
 

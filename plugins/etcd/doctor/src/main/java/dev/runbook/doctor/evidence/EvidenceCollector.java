@@ -15,6 +15,7 @@ import dev.runbook.controlplane.model.EtcdAlarms;
 import dev.runbook.runtime.facts.FactCollector;
 import dev.runbook.steps.certificates.CertificateFileCollector;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.LatestBackup;
 import dev.runbook.transport.NodeSet;
 import java.time.Clock;
 import java.time.Duration;
@@ -158,6 +159,18 @@ public record EvidenceCollector(
                 && found.stream(ServiceObservation.Symptom.class).findAny().isEmpty());
         var settled = collect(List.copyOf(lost.values()), _ -> {}, _ -> {}, passed);
         return settled.withServices(settled.services().prepend(exits));
+    }
+
+    /**
+     * Compares the members with each other and with the backups.
+     *
+     * @param backups the latest backup, followed by the earlier backups whose writes it may lack
+     * @param earlier a comparison of the members to use instead, because hashing a large database delays writes
+     */
+    public Evidence compareCopies(Evidence evidence, List<LatestBackup> backups, Optional<MemberComparison> earlier) {
+        var reader = new RunningClusterReader(nodes, evidence.facts());
+        var backup = LatestBackup.select(backups, reader);
+        return evidence.withCopies(earlier.orElseGet(reader::compareMembers), backup);
     }
 
     private static Problem describeLostHost(String name, NodeUnreachableException failure) {

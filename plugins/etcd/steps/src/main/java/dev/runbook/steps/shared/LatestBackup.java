@@ -2,15 +2,24 @@ package dev.runbook.steps.shared;
 
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.catalog.Backup;
+import dev.runbook.backup.catalog.BackupAccess;
 import dev.runbook.backup.catalog.BackupContinuity;
+import dev.runbook.backup.catalog.BackupFinder;
+import dev.runbook.backup.catalog.BackupLocation;
+import dev.runbook.cluster.facts.RunningClusterReader;
 import dev.runbook.controlplane.facts.ClusterFacts;
+import dev.runbook.controlplane.model.BackupTarget;
 import dev.runbook.etcd.copies.DataFingerprint;
 import dev.runbook.etcd.copies.DataRelation;
+import dev.runbook.formats.crypto.AgeDecryptionKeys;
+import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The backup from which a cluster would be restored.
@@ -30,6 +39,32 @@ public record LatestBackup(
     public LatestBackup {
         peerUrls = List.copyOf(peerUrls);
         keyOptions = List.copyOf(keyOptions);
+    }
+
+    /**
+     * Returns the selected backup, followed by the earlier backups whose writes it may lack.
+     *
+     * @param location a location whose store is a URL or an absolute path
+     * @param givenKeyOptions the options that provided the keys of {@code access}
+     */
+    public static List<LatestBackup> find(
+            BackupLocation location, BackupAccess access, List<String> givenKeyOptions, Consumer<String> notes)
+            throws IOException {
+        try (var store = access.openStore(location.store())) {
+            var found = BackupFinder.findBackup(store, location.choice(), access.readAllowedSigners(), Instant.now());
+            found.notes().forEach(notes);
+            var keyOptions = new ArrayList<>(givenKeyOptions);
+            if (found.backup().isEncrypted() && access.readAgeIdentities().equals(AgeDecryptionKeys.NONE)) {
+                keyOptions.addAll(List.of("--identity", "KEY_FILE"));
+            }
+            var all = new ArrayList<>(List.of(of(location.store(), found.backup(), keyOptions)));
+            for (var name : found.uncontinued()) {
+                var selector = new BackupLocation.BackupSelector.BackupNameSelector(name, BackupTarget.SNAPSHOT);
+                var earlier = BackupFinder.findBackup(store, selector, access.readAllowedSigners(), Instant.now());
+                all.add(of(location.store(), earlier.backup(), keyOptions));
+            }
+            return all;
+        }
     }
 
     /**
@@ -71,11 +106,14 @@ public record LatestBackup(
     }
 
     /**
-     * Returns the backup that a diagnosis must consider.
+     * Compares backups with the running cluster, and returns the backup that a diagnosis must consider.
      *
-     * @param backups the latest backup, followed by the earlier backups whose writes it may lack
+     * @param candidates the latest backup, followed by the earlier backups whose writes it may lack
      */
-    public static Optional<LatestBackup> select(List<LatestBackup> backups) {
+    public static Optional<LatestBackup> select(List<LatestBackup> candidates, RunningClusterReader reader) {
+        var backups = candidates.stream()
+                .map(backup -> backup.withCluster(reader.readFingerprint(backup.data)))
+                .toList();
         return backups.stream()
                 .filter(backup -> backup.isMissingFromCluster()
                         || (backup.cluster.isEmpty() && backups.getFirst().data.hasNeverStoredKey()))

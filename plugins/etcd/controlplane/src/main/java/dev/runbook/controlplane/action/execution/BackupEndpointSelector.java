@@ -103,7 +103,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
         }
         var compared = MemberComparison.compare(
                 List.copyOf(usable.keySet()),
-                url -> dialer.dial(createDirectEndpoint(Objects.requireNonNull(usable.get(url)))));
+                url -> dialer.dial(createDirectEndpoint(Objects.requireNonNull(usable.get(url))), Optional.empty()));
         compared.failures().forEach(reason -> warnings.add("warning: a member was not compared: " + reason));
         if (!compared.hasDiverged()) {
             return List.of();
@@ -146,7 +146,7 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
     }
 
     private EndpointQueryResult queryEndpoint(EtcdConnectionConfig endpoint) {
-        try (var reader = dialer.dial(createDirectEndpoint(endpoint))) {
+        try (var reader = dialer.dial(createDirectEndpoint(endpoint), Optional.empty())) {
             var status = reader.readStatus();
             var skipReason = status.learner()
                     ? Optional.of("the member at " + endpoint.url() + " is a learner and may not have all the data")

@@ -8,6 +8,7 @@ import dev.runbook.etcd.client.SnapshotTransferResult;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A backup source that reads from a member directly, without SSH and outside a run.
@@ -44,6 +45,6 @@ public record EtcdEndpointSnapshotSource(
 
     @Override
     public EtcdMemberClient openMember() throws MemberUnreachableException {
-        return members.dialer().dial(members.createDirectEndpoint(chosen.access()));
+        return members.dialer().dial(members.createDirectEndpoint(chosen.access()), Optional.empty());
     }
 }

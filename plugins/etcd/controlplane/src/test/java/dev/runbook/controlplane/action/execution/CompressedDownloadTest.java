@@ -6,6 +6,7 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.controlplane.action.StreamSnapshot;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberDialer;
+import dev.runbook.controlplane.client.MemberTunnel;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.etcd.client.DatabaseFile;
@@ -48,7 +49,8 @@ class CompressedDownloadTest extends HiddenCommandsTestBase {
     /** A fake etcd connection factory that streams the host's database file as if it were a complete snapshot. */
     private static final class DatabaseFileDialer implements MemberDialer {
         @Override
-        public EtcdMemberClient dial(MemberEndpoint route) throws MemberUnreachableException {
+        public EtcdMemberClient dial(MemberEndpoint route, Optional<MemberTunnel> tunnel)
+                throws MemberUnreachableException {
             throw new MemberUnreachableException("there is no etcd in this test");
         }
 

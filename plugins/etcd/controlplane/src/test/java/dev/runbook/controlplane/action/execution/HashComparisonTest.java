@@ -8,6 +8,7 @@ import dev.runbook.api.action.ProbeResult;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberDialer;
+import dev.runbook.controlplane.client.MemberTunnel;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
@@ -182,7 +183,7 @@ class HashComparisonTest {
         return new BackupEndpointSelector(
                         new MemberDialer() {
                             @Override
-                            public EtcdMemberClient dial(MemberEndpoint endpoint) {
+                            public EtcdMemberClient dial(MemberEndpoint endpoint, Optional<MemberTunnel> tunnel) {
                                 return members[endpoint.port() - 1];
                             }
 

@@ -1,7 +1,5 @@
-package dev.runbook.cli.terminal;
+package dev.runbook.formats.io;
 
-import dev.runbook.backup.catalog.BackupDownloadCache;
-import dev.runbook.formats.io.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -16,6 +14,7 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The process holds a lock on a file in the directory. The operating system releases that lock when the process is
  * killed, which lets the next process {@linkplain #removeIfAbandoned remove the directory}.
  */
-public final class TemporaryDirectory implements AutoCloseable, BackupDownloadCache.ScratchDirectory {
+public final class TemporaryDirectory implements AutoCloseable {
     private static final String PREFIX = ".runbook-scratch-";
     private static final String LOCK = ".lock";
 
@@ -43,6 +42,7 @@ public final class TemporaryDirectory implements AutoCloseable, BackupDownloadCa
 
     private final Path path;
     private final CleanupAction cleanup;
+    private final Consumer<String> exitWarnings;
     private @Nullable FileChannel lock;
     private boolean closed;
 
@@ -52,15 +52,21 @@ public final class TemporaryDirectory implements AutoCloseable, BackupDownloadCa
         void run(Path directory) throws IOException;
     }
 
-    /** Creates a reference to a temporary directory, which is not created until {@link #ensureExists} is called. */
-    public TemporaryDirectory(Path path, CleanupAction cleanup) {
+    /**
+     * Creates a reference to a temporary directory, which is not created until {@link #ensureExists} is called.
+     *
+     * @param exitWarnings receives a message if the cleanup fails while the process exits
+     */
+    public TemporaryDirectory(Path path, CleanupAction cleanup, Consumer<String> exitWarnings) {
         this.path = path;
         this.cleanup = cleanup;
+        this.exitWarnings = exitWarnings;
     }
 
     /** Creates a private directory in the system's temporary directory. */
-    public static TemporaryDirectory create() throws IOException {
-        var directory = new TemporaryDirectory(generatePathIn(systemTempDirectory()), TemporaryDirectory::delete);
+    public static TemporaryDirectory create(Consumer<String> exitWarnings) throws IOException {
+        var directory =
+                new TemporaryDirectory(generatePathIn(systemTempDirectory()), TemporaryDirectory::delete, exitWarnings);
         directory.ensureExists();
         return directory;
     }
@@ -74,13 +80,11 @@ public final class TemporaryDirectory implements AutoCloseable, BackupDownloadCa
         return parent.toAbsolutePath().resolve(PREFIX + UUID.randomUUID());
     }
 
-    @Override
     public Path path() {
         return path;
     }
 
     /** Creates and locks the temporary directory on the first call, and returns its path. */
-    @Override
     public synchronized Path ensureExists() throws IOException {
         if (closed) {
             throw new IOException(path + " was removed because the process is exiting");
@@ -104,8 +108,8 @@ public final class TemporaryDirectory implements AutoCloseable, BackupDownloadCa
         try {
             close();
         } catch (IOException e) {
-            System.err.println("runbook: cannot remove " + path + " (" + e
-                    + "). Remove it manually, because it may contain secrets.");
+            exitWarnings.accept(
+                    "cannot remove " + path + " (" + e + "). Remove it manually, because it may contain secrets.");
         }
     }
 

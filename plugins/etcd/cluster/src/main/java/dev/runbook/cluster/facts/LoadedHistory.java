@@ -1,23 +1,18 @@
-package dev.runbook.cli.history;
+package dev.runbook.cluster.facts;
 
 import dev.runbook.backup.catalog.BackupDownloadCache;
-import dev.runbook.cli.inventory.BackupStoreConnector;
-import dev.runbook.cli.inventory.ClusterSession;
-import dev.runbook.cli.terminal.TemporaryDirectory;
-import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cluster.facts.CachingSnapshotReader;
-import dev.runbook.cluster.facts.ClusterLogs;
+import dev.runbook.backup.catalog.BackupException;
 import dev.runbook.controlplane.step.BackupResolver;
 import dev.runbook.controlplane.step.SnapshotReader;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.history.ChangeHistory;
 import dev.runbook.etcd.history.ReplayWindow;
 import dev.runbook.etcd.history.UnreachablePointException;
-import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,31 +21,31 @@ import org.jspecify.annotations.Nullable;
  *
  * @param snapshot the location of the snapshot that the changes continue
  */
-record LoadedHistory(ChangeHistory changes, Optional<String> snapshot) {
-    /** Reads the changes since a backup in {@code from}, or all changes in the log if that is null. */
-    static LoadedHistory read(
-            Terminal terminal,
-            ClusterSession session,
-            @Nullable String from,
-            BackupStoreConnector stores,
-            TemporaryDirectory directory)
-            throws UsageException, IOException, InvalidSnapshotException, UnreachablePointException {
-        var logs = new ClusterLogs(session.fleet(), session.facts());
+public record LoadedHistory(ChangeHistory changes, Optional<String> snapshot) {
+
+    /**
+     * Reads the changes since a backup, or all changes in the log.
+     *
+     * @param from a store, a backup in a store or a snapshot file, or null to use no backup
+     * @param notes receives the warnings, and the reasons why backups were skipped
+     */
+    public static LoadedHistory read(
+            ClusterLogs logs, @Nullable String from, BackupDownloadCache backups, Consumer<String> notes)
+            throws IOException, InvalidSnapshotException, UnreachablePointException {
         if (from != null) {
-            return readFromBackup(
-                    terminal, logs, new BackupDownloadCache(terminal::printNote, stores, directory, true), from);
+            return readFromBackup(logs, from, backups, notes);
         }
         var history = logs.readHistory();
-        logs.failures().forEach(failure -> terminal.printNote("warning: " + failure));
+        logs.failures().forEach(failure -> notes.accept("warning: " + failure));
         if (logs.hasCopies()) {
-            terminal.printNote("To see the changes before the last restore, pass --from with a backup from that time.");
+            notes.accept("To see the changes before the last restore, pass --from with a backup from that time.");
         }
         return new LoadedHistory(history, Optional.empty());
     }
 
     private static LoadedHistory readFromBackup(
-            Terminal terminal, ClusterLogs logs, BackupDownloadCache backups, String location)
-            throws UsageException, IOException, InvalidSnapshotException, UnreachablePointException {
+            ClusterLogs logs, String location, BackupDownloadCache backups, Consumer<String> notes)
+            throws IOException, InvalidSnapshotException, UnreachablePointException {
         var absolute = location.contains("://")
                 ? location
                 : Path.of(location).toAbsolutePath().normalize().toString();
@@ -60,16 +55,16 @@ record LoadedHistory(ChangeHistory changes, Optional<String> snapshot) {
         for (var candidate : candidates) {
             boolean isLast = candidate.equals(candidates.getLast());
             if (snapshots.read(candidate) instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem)) {
-                throw new UsageException(problem);
+                throw new BackupException(problem.summary(), problem.next());
             }
             try {
                 var window = logs.findWindow(snapshots.contents(candidate));
                 if (isLast || window.end() != ReplayWindow.End.INCOMPLETE) {
                     Stream.concat(logs.failures().stream(), window.obstacles().stream())
-                            .forEach(failure -> terminal.printNote("warning: " + failure));
+                            .forEach(failure -> notes.accept("warning: " + failure));
                     window.source()
                             .copy()
-                            .ifPresent(_ -> terminal.printNote("These changes are from "
+                            .ifPresent(_ -> notes.accept("These changes are from "
                                     + window.source().name() + ", which no member uses any longer."));
                     return new LoadedHistory(window, Optional.of(backups.describeOrigin(candidate)));
                 }
@@ -77,7 +72,7 @@ record LoadedHistory(ChangeHistory changes, Optional<String> snapshot) {
                 if (isLast) {
                     throw e;
                 }
-                terminal.printNote("Skipping " + backups.describeOrigin(candidate) + ": " + e.getMessage());
+                notes.accept("Skipping " + backups.describeOrigin(candidate) + ": " + e.getMessage());
             }
         }
         throw new IllegalStateException("internal error: the store has no backup to examine");

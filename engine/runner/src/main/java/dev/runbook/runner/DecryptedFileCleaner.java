@@ -1,12 +1,8 @@
-package dev.runbook.cli.apply;
+package dev.runbook.runner;
 
 import dev.runbook.api.action.Effect;
-import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.formats.io.OwnerOnly;
-import dev.runbook.runner.RunIdentityGenerator;
-import dev.runbook.runner.RunLock;
-import dev.runbook.runner.RunStore;
-import dev.runbook.runner.UsageException;
+import dev.runbook.formats.io.TemporaryDirectory;
 import dev.runbook.runtime.execute.LocalPathRewriter;
 import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.journal.RunState;
@@ -41,21 +37,25 @@ public record DecryptedFileCleaner(RunStore store, Clock clock) {
     /**
      * Returns the directory for the decrypted files that a run uploads. The directory is created on the first write.
      */
-    TemporaryDirectory getDirectoryForRun(String run) {
-        return new TemporaryDirectory(resolveRunDirectory(run), _ -> removeUnneededFiles(run));
+    public TemporaryDirectory getDirectoryForRun(String run, Consumer<String> exitWarnings) {
+        return new TemporaryDirectory(resolveRunDirectory(run), _ -> removeUnneededFiles(run), exitWarnings);
     }
 
     /** Creates a temporary directory and records its location, so that a later process can clean it up. */
-    public TemporaryDirectory createTemporaryDirectoryIn(Path parent) throws IOException {
+    public TemporaryDirectory createTemporaryDirectoryIn(Path parent, Consumer<String> exitWarnings)
+            throws IOException {
         if (parent.toAbsolutePath().equals(TemporaryDirectory.systemTempDirectory())) {
-            return TemporaryDirectory.create();
+            return TemporaryDirectory.create(exitWarnings);
         }
         var path = TemporaryDirectory.generatePathIn(parent);
         var link = store.tempDirectoryLinksPath().resolve(path.getFileName());
-        var scratch = new TemporaryDirectory(path, directory -> {
-            TemporaryDirectory.delete(directory);
-            Files.deleteIfExists(link);
-        });
+        var scratch = new TemporaryDirectory(
+                path,
+                directory -> {
+                    TemporaryDirectory.delete(directory);
+                    Files.deleteIfExists(link);
+                },
+                exitWarnings);
         scratch.ensureExists();
         // Skip recording the temporary directory if the state directory is read-only, as in some containers. No later
         // process would clean up the temporary directory in that case.
@@ -72,7 +72,7 @@ public record DecryptedFileCleaner(RunStore store, Clock clock) {
     }
 
     /** Marks the decrypted files of a run, if any, as needed by a saved plan. */
-    void keepForSavedPlan(String run) throws IOException {
+    public void keepForSavedPlan(String run) throws IOException {
         if (Files.exists(resolveRunDirectory(run))) {
             Files.createFile(resolveRunDirectory(run).resolve(SAVED_PLAN_MARKER));
         }
@@ -208,7 +208,7 @@ public record DecryptedFileCleaner(RunStore store, Clock clock) {
 
     /**
      * Returns the directory for a run's decrypted files. The directory name omits the suffix that marks a run ID as
-     * simulated, because the name is needed before the CLI knows whether the run is simulated.
+     * simulated, because the name is needed before the caller knows whether the run is simulated.
      */
     private Path resolveRunDirectory(String run) {
         return store.fetchedFilesDirectory().resolve(RUN_PREFIX + RunIdentityGenerator.stripSimulatedSuffix(run));

@@ -1,11 +1,8 @@
-package dev.runbook.cli.apply;
+package dev.runbook.recovery;
 
 import dev.runbook.api.step.StepExecutionRole;
-import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.reporting.downtime.ApiDowntimeFormatter;
 import dev.runbook.reporting.downtime.EstimatedApiDowntime;
 import dev.runbook.reporting.downtime.MeasuredApiDowntime;
-import dev.runbook.reporting.json.OutageJsonOutput;
 import dev.runbook.reports.RunHistory;
 import dev.runbook.runner.RunIdentityGenerator;
 import dev.runbook.runner.RunStore;
@@ -25,7 +22,8 @@ public record DowntimeEstimate(Optional<EstimatedApiDowntime> forecast) {
     /** The maximum number of recent runs to search for a downtime measurement, as many runs may be unrelated. */
     private static final int MAX_RUNS_TO_SEARCH = 20;
 
-    static DowntimeEstimate of(Plan plan, RunStore store) {
+    /** Estimates the API downtime of a plan that has not run yet. */
+    public static DowntimeEstimate of(Plan plan, RunStore store) {
         var withoutJournals = EstimatedApiDowntime.of(plan, Optional.empty());
         return new DowntimeEstimate(
                 withoutJournals.isEmpty()
@@ -44,16 +42,8 @@ public record DowntimeEstimate(Optional<EstimatedApiDowntime> forecast) {
                                 plan, run.flatMap(id -> findPreviousMeasurement(id, collectHosts(events), store))))));
     }
 
-    /** Prints the downtime estimate below the plan. */
-    void show(Terminal terminal) {
-        forecast.ifPresent(predicted -> {
-            terminal.emitJson(OutageJsonOutput.of(predicted));
-            terminal.printText(ApiDowntimeFormatter.format(predicted));
-        });
-    }
-
     /** Saves the measured downtime of a run, for use by the next plan for the same hosts. */
-    static void saveMeasurement(String run, List<RunEvent> events, RunStore store) {
+    public static void saveMeasurement(String run, List<RunEvent> events, RunStore store) {
         var measured = MeasuredApiDowntime.of(run, events);
         if (measured.isPresent()) {
             try {
