@@ -13,16 +13,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Reads the tasks and roles of a play, and follows their static imports. Methods throw {@link JinjaException}. */
 record PlayReader(Expansion expansion, Play play) {
     private static final int MAX_DEPTH = 60;
+
+    /**
+     * The arguments of {@code include_role} and {@code import_role}.
+     *
+     * @param files the file to read in place of {@code main}, by the part of the role
+     */
+    private record Inclusion(Map<String, String> files, boolean allowsDuplicates, boolean validates) {}
 
     /** Reads a list of tasks. An invalid task is reported and left out. */
     List<PlayNode> readTasks(Optional<YamlValue> list, Task parent) {
@@ -124,7 +128,13 @@ record PlayReader(Expansion expansion, Play play) {
         boolean validates = arguments.takeFlag("rolespec_validate", true);
         TaskScope.requireNoneLeft(arguments);
         var entry = Task.filter(parent.own(), "vars"::equals);
-        var node = readRole(name, entry, files, parent, allowsDuplicates, validates, play.includedHandlers);
+        // The parameters of the enclosing role override those of the included roles.
+        var inside =
+                parent.withParameters(parent.findRole().map(Role::parameters).orElse(Map.of()));
+        var handlers = new ArrayList<Task>();
+        var node =
+                readRole(name, entry, Optional.of(new Inclusion(files, allowsDuplicates, validates)), inside, handlers);
+        play.includedHandlers.addAll(handlers);
         if (isPublic) {
             play.roles.add(node.role());
         }
@@ -145,10 +155,8 @@ record PlayReader(Expansion expansion, Play play) {
                 nodes.add(readRole(
                         expansion.createStaticScope(task, play).evaluateText(name),
                         entry,
-                        Map.of(),
+                        Optional.empty(),
                         task,
-                        false,
-                        true,
                         handlers));
             });
         }
@@ -156,13 +164,8 @@ record PlayReader(Expansion expansion, Play play) {
     }
 
     private PlayNode.RoleRun readRole(
-            String name,
-            Mapping entry,
-            Map<String, String> from,
-            Task parent,
-            boolean allowsDuplicates,
-            boolean validates,
-            List<Task> handlers) {
+            String name, Mapping entry, Optional<Inclusion> inclusion, Task parent, List<Task> handlers) {
+        var from = inclusion.map(Inclusion::files).orElse(Map.of());
         var files = expansion.files;
         var directory = files.locateRole(name, parent.findRole(), play);
         if (parent.roles().size() > MAX_DEPTH / 2) {
@@ -177,12 +180,20 @@ record PlayReader(Expansion expansion, Play play) {
             return found;
         };
         var meta = files.readVariables(parts.apply("meta"));
-        boolean repeats = allowsDuplicates
-                || (meta.get("allow_duplicates") instanceof Scalar flag && Boolean.TRUE.equals(flag.toJavaValue()));
+        boolean repeats = inclusion
+                .map(Inclusion::allowsDuplicates)
+                .orElse(meta.get("allow_duplicates") instanceof Scalar flag && Boolean.TRUE.equals(flag.toJavaValue()));
         var parameters = Task.filter(entry, key -> !Task.KEYWORDS.contains(key) && !key.equals("role"));
-        var identity = Stream.of(parameters, Task.filter(entry, Set.of("when", "tags", "vars")::contains))
-                .map(keys -> new TreeMap<>((Map<?, ?>) keys.toJavaValue()).toString())
-                .collect(Collectors.joining(" ", directory + " " + new TreeMap<>(from), ""));
+        var identity = List.of(
+                        directory,
+                        inclusion.isPresent(),
+                        new TreeMap<>(from),
+                        sortByName(parameters),
+                        sortByName(Task.asMapping(
+                                Task.find(entry, "vars").orElse(Task.filter(entry, _ -> false)), "vars")),
+                        listValues(entry, "when"),
+                        listValues(entry, "tags"))
+                .toString();
         var dependencies = new ArrayList<Role>();
         var role = new Role(
                 parent.findRole()
@@ -197,7 +208,8 @@ record PlayReader(Expansion expansion, Play play) {
                 Task.readVariables(Optional.of(parameters)),
                 Task.readVariables(Task.find(entry, "vars")),
                 dependencies,
-                Optional.of(identity).filter(_ -> !repeats));
+                identity,
+                repeats);
         var inside = parent.withRole(role);
         var required = readRoles(
                 Optional.ofNullable((YamlValue) meta.get("dependencies")).filter(Sequence.class::isInstance),
@@ -208,13 +220,23 @@ record PlayReader(Expansion expansion, Play play) {
         parts.apply("handlers")
                 .forEach(file -> addHandlers(readTasks(Optional.of(files.read(file)), inside), handlers));
         var tasks = new ArrayList<PlayNode>();
-        if (validates) {
+        if (inclusion.map(Inclusion::validates).orElse(true)) {
             meta.putAll(files.readVariables(files.listRoleFiles(directory.resolve("meta"), "argument_specs")));
             ArgumentSpecs.createTask(meta, from.getOrDefault("tasks", "main"))
                     .ifPresent(keys -> tasks.add(new PlayNode.Single(inside.createChild(keys))));
         }
         parts.apply("tasks").forEach(file -> tasks.addAll(readTasks(Optional.of(files.read(file)), inside)));
         return new PlayNode.RoleRun(role, List.copyOf(required), tasks);
+    }
+
+    private static Map<?, ?> sortByName(Mapping mapping) {
+        return new TreeMap<>((Map<?, ?>) mapping.toJavaValue());
+    }
+
+    private static List<String> listValues(Mapping entry, String key) {
+        return Task.listItems(Task.find(entry, key)).stream()
+                .map(item -> String.valueOf(item.toJavaValue()))
+                .toList();
     }
 
     static void addHandlers(List<PlayNode> nodes, List<Task> handlers) {

@@ -94,15 +94,17 @@ final class PlayRun {
                 .orElse(!expansion.files.findSetting("gathering").equals(Optional.of("explicit")));
         hosts.forEach(host -> host.hasFacts |= gathers);
         var roles = reader.readRoles(root.find("roles"), parent, play.roleHandlers);
-        roles.forEach(node -> play.roles.add(node.role()));
+        // The listed roles precede those that they import.
+        play.roles.addAll(0, roles.stream().map(PlayNode.RoleRun::role).toList());
         hosts.forEach(this::loadPlayVariables);
         if (gathers) {
             hosts.forEach(host -> gatherFacts(root, host));
         }
+        // Ansible reads the sections in this order, which decides the precedence among imported roles.
         var before = reader.readTasks(root.find("pre_tasks"), parent);
+        var after = reader.readTasks(root.find("post_tasks"), parent);
         var tasks = new ArrayList<PlayNode>(roles);
         tasks.addAll(reader.readTasks(root.find("tasks"), parent));
-        var after = reader.readTasks(root.find("post_tasks"), parent);
         PlayReader.addHandlers(reader.readTasks(root.find("handlers"), parent), play.ownHandlers);
         var sizes = scope.findKeyword("serial").map(CommandModules::splitList).orElse(List.of());
         int roleCount = play.roles.size();
@@ -152,7 +154,7 @@ final class PlayRun {
             flushHandlers(active);
         }
         for (var host : batch) {
-            Stream.of(host.playVariables, host.topics, host.notifications, host.finishedRoles)
+            Stream.of(host.playVariables, host.topics, host.notifications, host.executions, host.finishedRoles)
                     .forEach(Map::clear);
             host.exits.clear();
         }
@@ -214,21 +216,11 @@ final class PlayRun {
 
     private void runRole(PlayNode.RoleRun node, Map<HostState, Condition> active) {
         run(node.dependencies(), active);
+        run(node.tasks(), active);
         var identity = node.role().identity();
-        var remaining = new LinkedHashMap<HostState, Condition>();
-        var outer = new HashMap<HostState, List<Condition>>();
-        active.forEach((host, condition) -> {
-            HostState.exclude(condition, identity.map(host.finishedRoles::get).orElse(List.of()))
-                    .ifPresent(holds -> remaining.put(host, holds));
-            outer.put(host, host.executions);
-            host.executions = new ArrayList<>();
-        });
-        run(node.tasks(), remaining);
-        outer.forEach((host, executions) -> {
-            identity.ifPresent(key -> Condition.anyOf(host.executions)
-                    .ifPresent(host.finishedRoles.computeIfAbsent(key, _ -> new ArrayList<>())::add));
-            host.executions = executions;
-        });
+        active.forEach((host, condition) -> Condition.anyOf(host.executions.getOrDefault(identity, List.of()))
+                .map(condition::and)
+                .ifPresent(host.finishedRoles.computeIfAbsent(identity, _ -> new ArrayList<>())::add));
     }
 
     /** A failure that no block rescues rolls the run back, so {@code always} then has nothing left to do. */
@@ -274,7 +266,14 @@ final class PlayRun {
 
     private void runTask(Task task, Map<HostState, Condition> reached) {
         var active = new LinkedHashMap<HostState, Condition>();
-        reached.forEach((host, condition) -> host.requireActive(condition).ifPresent(holds -> active.put(host, holds)));
+        // Ansible skips the tasks of a completed role one by one, so a role that it imports runs again.
+        var once = task.findRole()
+                .filter(role -> !role.allowsDuplicates() && !isInHandler)
+                .map(Role::identity);
+        reached.forEach((host, condition) -> host.requireActive(condition)
+                .flatMap(holds -> HostState.exclude(
+                        holds, once.map(host.finishedRoles::get).orElse(List.of())))
+                .ifPresent(holds -> active.put(host, holds)));
         if (active.isEmpty()) {
             return;
         }
@@ -342,6 +341,8 @@ final class PlayRun {
                 groups.computeIfAbsent(key, _ -> new LinkedHashMap<>()).put(host, inclusion.condition());
             }
         });
+        // All inclusions are read before the first runs, so their handlers and public variables already exist.
+        var loaded = new LinkedHashMap<List<Object>, List<PlayNode>>();
         groups.forEach((key, hosts) -> expansion.reportFailures(task.getCall().key(), () -> {
             var inclusion = Objects.requireNonNull(samples.get(key));
             var arguments = new ModuleArguments(new HashMap<>(inclusion.arguments()), Set.of());
@@ -353,12 +354,21 @@ final class PlayRun {
             var parent = task.withParameters(Task.readVariables(task.find("vars")))
                     .withParameters(inclusion.loopVariables())
                     .withKeys(applied);
-            run(
+            if (hosts.values().stream().noneMatch(Condition::isAlways)
+                    && ModuleArguments.parseBoolean(arguments.values().getOrDefault("public", false))
+                            .orElse(false)) {
+                expansion.report(
+                        Branches.createUnknownValueError("the result of its condition to make variables public"),
+                        task,
+                        "");
+            }
+            loaded.put(
+                    key,
                     task.getModule().equals("include_role")
                             ? List.of(reader.readIncludedRole(arguments, parent, false))
-                            : reader.readTaskFile(arguments, task, parent),
-                    hosts);
+                            : reader.readTaskFile(arguments, task, parent));
         }));
+        loaded.forEach((key, nodes) -> run(nodes, Objects.requireNonNull(groups.get(key))));
     }
 
     /** As in Ansible, a task notifies the handlers that exist at the next flush, and a handler those that exist now. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param name the name as the playbook writes it, with its collection
  * @param parameters the keys of the role's entry that are not keywords
  * @param entryVariables the {@code vars} of that entry
- * @param identity equal for the uses that Ansible runs only once in a play, or empty if the role allows duplicates
+ * @param identity equal for the uses that Ansible runs only once in a play, unless the role allows duplicates
  */
 record Role(
         String name,
@@ -22,7 +22,8 @@ record Role(
         Map<String, Object> parameters,
         Map<String, Object> entryVariables,
         List<Role> dependencies,
-        Optional<String> identity) {
+        String identity,
+        boolean allowsDuplicates) {
     /** Returns the role's direct and indirect dependencies, followed by the role. */
     List<Role> listWithDependencies() {
         return Stream.concat(

@@ -135,6 +135,13 @@ record Task(Mapping own, List<Mapping> parents, List<Role> roles, Map<String, Ob
         return getCall().name().replaceFirst("^(ansible\\.(builtin|legacy|posix)|community\\.general)\\.", "");
     }
 
+    /** Returns whether the task includes the given kind of content, a pattern such as {@code role}. */
+    boolean includes(String kinds) {
+        return own.keys().stream()
+                .anyMatch(
+                        key -> key.contains("include_") && key.matches("(ansible\\.\\w+\\.)?include_(" + kinds + ")"));
+    }
+
     /** Returns the name as written, with that of its role. */
     String describe() {
         return findRole().map(role -> role.name() + " : ").orElse("")

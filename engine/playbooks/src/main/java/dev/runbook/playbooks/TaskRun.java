@@ -199,7 +199,12 @@ final class TaskRun {
 
     private Map<Object, Object> perform(
             TaskEvaluator.Evaluation evaluation, Condition condition, Map<String, Object> locals) {
-        state.executions.add(condition);
+        if (!(evaluation.outcome() instanceof Outcome.Meta)) {
+            task.findRole()
+                    .ifPresent(role -> state.executions
+                            .computeIfAbsent(role.identity(), _ -> new ArrayList<>())
+                            .add(condition));
+        }
         var result = new LinkedHashMap<Object, Object>(Map.of("changed", false, "failed", false));
         result.put(LazyMap.UNAVAILABLE_KEYS, List.of("*"));
         var failureText = FAILED_WHEN;

@@ -76,7 +76,15 @@ final class TaskScope {
         task.listInherited("vars").forEach(value -> upper.add(Task.readVariables(Optional.of(value))));
         upper.addAll(List.of(state.includedVariables, state.variables));
         task.roles().forEach(role -> upper.add(role.parameters()));
-        upper.addAll(List.of(task.parameters(), expansion.extraVariables, locals));
+        upper.add(task.parameters());
+        // The variables of an include have the precedence of parameters, also in its own keywords.
+        if (task.includes("tasks|role")) {
+            upper.add(Task.readVariables(task.find("vars")));
+        }
+        if (task.includes("role")) {
+            task.findRole().ifPresent(role -> upper.add(role.parameters()));
+        }
+        upper.addAll(List.of(expansion.extraVariables, locals));
     }
 
     TaskScope with(Map<String, Object> added) {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -209,9 +210,9 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
             expected.forEach((key, lines) -> softly.assertThat(actual.get(key))
                     .as("%s of %s", key, plays.get(key.substring(3)))
                     .isEqualTo(lines));
+            expected.keySet().removeIf(key -> Objects.equals(expected.get(key), actual.get(key)));
             System.out.printf(
-                    "%d playbooks, %d refused, %d different%n",
-                    first + generated, refused, softly.errorsCollected().size());
+                    "%d playbooks, %d refused, newly different: %s%n", first + generated, refused, expected.keySet());
         }
         softly.assertAll();
         assertThat(refused).isLessThanOrEqualTo(total / 10);
@@ -225,7 +226,9 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
         }
         var errors = problems.stream().filter(Problem::isError).toList();
         assertThat(errors).allMatch(problem -> problem.code().equals("run-time-value"));
-        plays.keySet().removeIf(errors.toString()::contains);
+        assertThat(plays.keySet().removeIf(errors.toString()::contains))
+                .as("%s names a play", errors)
+                .isTrue();
         return planWithoutRefusedPlays(plays);
     }
 
@@ -270,6 +273,44 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
 
         assertThat(messages.stream().map(message -> message.substring(3)))
                 .hasSize(6)
+                .isEqualTo(runAnsible(playbook).stream()
+                        .filter(line -> line.startsWith("a: "))
+                        .toList());
+    }
+
+    /** Each play is the reduced form of a generated playbook that once had another result. */
+    @Test
+    void repeatsAndOrdersRolesInTheSameWay() throws Exception {
+        var files = Map.of(
+                "inner/tasks", "[debug: {msg: 'a: inner {{ value }}'}]",
+                "inner/vars", "{value: inner}",
+                "inner/handlers", "[{name: inner, listen: topic, debug: {msg: 'a: inner handler'}}]",
+                "outer/tasks", "[debug: {msg: 'a: outer {{ value }}'}, import_role: {name: inner}]",
+                "outer/vars", "{value: outer}",
+                "outer/handlers", "[{name: outer, listen: topic, debug: {msg: 'a: outer handler'}}]",
+                "flush/tasks", "[{debug: {msg: 'a: flush'}, changed_when: true, notify: flush}, meta: flush_handlers]",
+                "flush/handlers", "[{name: flush, debug: {msg: 'a: handler {{ item }}'}}]",
+                "nested/tasks", "[{include_role: {name: inner}, vars: {value: own}, when: value == 'own'}]");
+        for (var file : files.entrySet()) {
+            Files.writeString(
+                    Files.createDirectories(directory.resolve("roles/" + file.getKey()))
+                            .resolve("main.yml"),
+                    file.getValue());
+        }
+        var playbook = """
+                roles: [outer, {role: outer, vars: {}}], tasks: [debug: {msg: 'a: {{ value }}'}]
+                tasks: [include_role: {name: outer}, {debug: {msg: 'a: task'}, changed_when: true, notify: topic}]
+                tasks: [{include_role: {name: flush}, loop: [1, 2]}]
+                tasks: [{include_role: {name: nested}, vars: {value: outside}}]
+                roles: [{role: nested, value: parameter}]
+                roles: [inner], tasks: [include_role: {name: inner, allow_duplicates: false}]
+                tasks: [include_role: {name: inner}, include_role: {name: inner, allow_duplicates: false}]
+                tasks: [import_role: {name: outer}], post_tasks: [import_role: {name: inner}, debug: {msg: 'a: {{ value }}'}]
+                """.replaceAll("(?m)^.+$", "- {hosts: a, gather_facts: false, $0}");
+
+        assertThat(apply(playbook).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(messages.stream().map(message -> message.substring(3)))
+                .hasSizeGreaterThan(15)
                 .isEqualTo(runAnsible(playbook).stream()
                         .filter(line -> line.startsWith("a: "))
                         .toList());
