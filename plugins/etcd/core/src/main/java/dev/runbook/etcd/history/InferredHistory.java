@@ -219,13 +219,12 @@ public final class InferredHistory implements ChangeHistory {
             throws InvalidSnapshotException {
         // To save memory, only the keys that are changed again have their values tracked.
         var values = new HashMap<String, Optional<MemorySegment>>();
-        long compacted = compactRevision();
-        keys.forEachChange((revision, key) -> {
-            if (revision.main() > compacted && key.version() != 1) {
+        keys.forEachChange(compactRevision(), (_, key) -> {
+            if (key.version() != 1) {
                 values.put(WalRequest.toKey(key.name()), Optional.empty());
             }
         });
-        keys.forEachChange((revision, key) -> {
+        keys.forEachChange(0, (revision, key) -> {
             var name = WalRequest.toKey(key.name());
             var previous =
                     key.version() == 1 ? Optional.of(MemorySegment.NULL) : values.getOrDefault(name, Optional.empty());

@@ -42,7 +42,7 @@ public final class ReplayWindowFinder {
         this.snapshot = snapshot;
         this.memberCount = memberCount;
         appliedIndex = snapshot.summary().progress().consistentIndex();
-        snapshot.keys().forEachChange((revision, key) -> lastWrite = revision.tombstone() ? lastWrite : key);
+        snapshot.keys().forEachChange(0, (revision, key) -> lastWrite = revision.tombstone() ? lastWrite : key);
     }
 
     /**

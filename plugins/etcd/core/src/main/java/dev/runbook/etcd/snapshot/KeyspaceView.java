@@ -151,14 +151,18 @@ public final class KeyspaceView {
         });
     }
 
-    /** Visits every stored change in revision order, except for the entry that a revision bump writes. */
-    public void forEachChange(BiConsumer<KeyRevision, MvccKeyValue> visitor) throws InvalidSnapshotException {
+    /** Visits the stored changes after a revision in order, except for the entry that a revision bump writes. */
+    public void forEachChange(long after, BiConsumer<KeyRevision, MvccKeyValue> visitor)
+            throws InvalidSnapshotException {
         snapshot.<Boolean>readWithCorruptionCheck(() -> {
             var cursor = snapshot.requireBucket("key").cursor();
             while (cursor.advanceWithoutCorruptionCheck()) {
-                var key = MvccKeyValue.parseProtobuf(cursor.value(), cursor::createCorruptionError);
-                if (key.name().byteSize() > 0) {
-                    visitor.accept(KeyRevision.readAt(cursor), key);
+                var changed = KeyRevision.readAt(cursor);
+                if (changed.main() > after) {
+                    var key = MvccKeyValue.parseProtobuf(cursor.value(), cursor::createCorruptionError);
+                    if (key.name().byteSize() > 0) {
+                        visitor.accept(changed, key);
+                    }
                 }
             }
             return true;
