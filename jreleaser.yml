@@ -18,9 +18,6 @@ release:
         enabled: false
       content: 'See [CHANGELOG.md]({{repoUrl}}/blob/{{tagName}}/CHANGELOG.md).'
 
-checksum:
-  name: SHA256SUMS
-
 distributions:
   runbook:
     type: BINARY

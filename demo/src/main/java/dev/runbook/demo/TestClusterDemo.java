@@ -168,14 +168,14 @@ public final class TestClusterDemo implements ContainerDemo {
     /** Prints the history, and returns the change that it marks. */
     private static ChangeGroup showHistory(Terminal terminal, List<Path> inventories, ConnectionOptions connections)
             throws UsageException, IOException {
-        terminal.println("$ runbook history -i INVENTORY --last 5");
+        terminal.println("$ runbook history -i INVENTORY --last 2");
         try (var session =
                 ClusterSession.open(terminal, inventories, connections).orElseThrow()) {
             var history = new ClusterLogs(session.fleet(), session.facts()).readHistory();
             var summary = ChangeSummarizer.read(history, "", false, Optional.empty(), Long.MAX_VALUE, Long.MAX_VALUE);
             var marked = new HistoryPrinter(
                             terminal, history, Optional.empty(), List.of("-i", "INVENTORY"), Optional.of(List.of()))
-                    .print(summary, 5, true);
+                    .print(summary, 2, true);
             terminal.println("");
             return marked.orElseThrow();
         } catch (UnreachablePointException | InvalidSnapshotException e) {

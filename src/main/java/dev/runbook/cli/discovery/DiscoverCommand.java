@@ -90,8 +90,9 @@ final class DiscoverCommand implements Callable<Integer> {
         Optional<SshDestination> host = first == null ? Optional.empty() : Optional.of(parseDestination(first));
         var login = SshLoginSettings.of(host, variables, connections);
         return switch (host.isPresent()
-                ? login.discover(terminal, host.get().address())
-                : login.createDiscoverer(terminal).discover(readMemberListFromSnapshot(terminal))) {
+                ? login.discover(terminal, host.get().address(), terminal::printProblems)
+                : login.createDiscoverer(terminal, terminal::printProblems)
+                        .discover(readMemberListFromSnapshot(terminal))) {
             case DiscoveryResult.DiscoveryFailure failure -> toExitCode(failure).number();
             case DiscoveryResult.DiscoverySuccess(var hosts) -> {
                 writeInventory(

@@ -1,5 +1,6 @@
 package dev.runbook.cli.discovery;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Replaces each {@code -i [USER@]HOST} of a command with an inventory file of the cluster that the host belongs to. */
@@ -46,7 +48,11 @@ public final class DiscoveredInventories {
                     Mixins.find(command, OutputOptions.class).orElseThrow());
             var first = DiscoverCommand.parseDestination(host);
             var login = SshLoginSettings.of(Optional.of(first), List.of(), connections.get());
-            switch (login.discover(terminal, first.address())) {
+            // The command itself reports the hosts that it cannot reach.
+            Consumer<List<Problem>> report = problems -> terminal.printProblems(problems.stream()
+                    .filter(problem -> problem.isError() || !problem.code().equals("unreachable"))
+                    .toList());
+            switch (login.discover(terminal, first.address(), report)) {
                 case DiscoveryResult.DiscoveryFailure failure -> {
                     if (runsRunbook) {
                         terminal.printNote(

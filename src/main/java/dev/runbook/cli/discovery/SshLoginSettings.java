@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -98,18 +99,19 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         return InventoryRenderer.render(hosts.membership(), found, variables, LocalDate.now(ZoneOffset.UTC));
     }
 
-    ClusterDiscoverer<UsageException> createDiscoverer(Terminal terminal) throws UsageException {
+    ClusterDiscoverer<UsageException> createDiscoverer(Terminal terminal, Consumer<List<Problem>> report)
+            throws UsageException {
         var password = SudoPasswordProvider.readSudoPassword(options);
         return new ClusterDiscoverer<>(
                 (addresses, problems) -> open(addresses, password, problems),
                 fleet -> FactGatheringProgress.gatherFacts(terminal, fleet, Map.of(), Clock.systemUTC()),
                 createSshConfigHostMatcher(),
-                terminal::printProblems);
+                report);
     }
 
     /** Discovers a cluster. Suggests the first host as a jump host, because unreachable hosts may be on a private network. */
-    DiscoveryResult discover(Terminal terminal, String first) throws UsageException {
-        var result = createDiscoverer(terminal).discover(first);
+    DiscoveryResult discover(Terminal terminal, String first, Consumer<List<Problem>> report) throws UsageException {
+        var result = createDiscoverer(terminal, report).discover(first);
         if (result instanceof DiscoveryResult.DiscoverySuccess(var hosts)
                 && hosts.listHosts().stream()
                         .anyMatch(host -> host.unreachableReason().isPresent())

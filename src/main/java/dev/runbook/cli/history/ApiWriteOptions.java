@@ -142,6 +142,7 @@ final class ApiWriteOptions {
                 && !confirm.assumeYes
                 && !terminal.confirm("Restore the objects marked with + or ~"
                         + (deletes ? ", and delete those marked with x?" : "?"))) {
+            terminal.println("Nothing was changed.");
             return ExitCode.BAD_INPUT;
         }
         HostChangeTracker.markHostsChanged();

@@ -98,7 +98,7 @@ public record HistoryPrinter(
                         List.of("  Reverse only this change, without downtime:", "    " + escape(command))));
         terminal.printLines(buildRestoreCommand(group)
                 .map(command -> List.of(
-                        "  Return the whole cluster to the revision before the change, which drops all later"
+                        "  With a backup, return the whole cluster to the revision before the change, which drops all later"
                                 + " changes:",
                         "    " + escape(command)))
                 .orElse(List.of("  The log alone does not show the exact revision. Pass --from BACKUPS to get"

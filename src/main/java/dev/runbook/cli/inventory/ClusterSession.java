@@ -91,11 +91,18 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
             throws UsageException {
         var fleet = new CliHostConnector(connections).open(hosts);
         var facts = new LinkedHashMap<String, HostFacts>();
+        var unreachable = new ArrayList<Problem>();
         NodeSet.runInParallel(fleet.nodes().keySet(), host -> gatherFacts(fleet, host))
-                .forEach((host, result) -> {
+                .forEach((_, result) -> {
                     facts.putAll(result.facts().hosts());
-                    terminal.printProblems(result.unreachable());
+                    unreachable.addAll(result.unreachable());
                 });
+        if (facts.isEmpty()) {
+            terminal.printProblems(unreachable);
+        } else if (!unreachable.isEmpty()) {
+            terminal.printProblems(unreachable.stream().map(Problem::asWarning).toList());
+            terminal.printNote("Continuing with " + String.join(", ", facts.keySet()) + ".");
+        }
         return new ClusterSession(fleet, new ClusterFacts(facts, Map.of()));
     }
 

@@ -172,6 +172,8 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         boolean isShellLine = usesShell && shell.matches("(/usr)?/bin/(ba|da)?sh");
         var preview =
                 classify(isShellLine ? line : usesShell ? "" : String.join(" ", argv), isShellLine, declaresNoChange);
+        boolean asksForVersion =
+                (usesShell ? line : String.join(" ", argv)).strip().matches("[\\w./-]+ -{0,2}version");
         if (!usesShell && arguments.takeFlag("expand_argument_vars", true)) {
             argv = expandVariables(argv);
         }
@@ -209,7 +211,11 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 TaskEvaluator.findTimeout(scope).orElse(DEFAULT_TIMEOUT),
                 switch (preview) {
                     case ALWAYS, IF_ALLOWED -> new CommandSideEffect.NoSideEffect();
-                    case IF_NEEDED -> new CommandSideEffect.ReversibleSideEffect(RunCommandAction.NO_UNDO_COMMAND);
+                    // Authors also write `changed_when: false` on commands that do change something.
+                    case IF_NEEDED ->
+                        asksForVersion
+                                ? new CommandSideEffect.NoSideEffect()
+                                : new CommandSideEffect.ReversibleSideEffect(RunCommandAction.NO_UNDO_COMMAND);
                     case NEVER -> new CommandSideEffect.PermanentSideEffect();
                 },
                 Optional.of("run a command whose output is hidden")

@@ -6,6 +6,7 @@ import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.RunTimeText;
 import dev.runbook.formats.jinja.DeferredValues;
 import dev.runbook.formats.jinja.JinjaException;
@@ -360,10 +361,17 @@ final class TaskRun {
         }
         result.put("failed", branches.defer("(" + failed + " or not (" + until + "))"));
         var scope = createScope(locals);
+        var translated = branches.toRunTimeExpression("true if " + until + " else false", id);
+        var original = task.find("until").map(value -> quoteConditions(List.of(value), ""));
         var policy = new CommandOptions.RetryPolicy(
                 TaskEvaluator.findNumber(scope, "retries").orElse(3),
                 Duration.ofSeconds(TaskEvaluator.findNumber(scope, "delay").orElse(5)),
-                Optional.of(branches.toRunTimeExpression("true if " + until + " else false", id)));
+                Optional.of(new RunTimeExpression(
+                        translated.source(),
+                        translated.constants(),
+                        translated.results(),
+                        Optional.empty(),
+                        original.or(() -> Optional.of("result is succeeded")))));
         return withOptions(action, ANY_STATUS, Optional.of(policy));
     }
 
@@ -498,13 +506,17 @@ final class TaskRun {
         if (text.matches("not \\w+\\.stdout") && task.find("when").isEmpty()) {
             return "the path of `creates` is missing, or that of `removes` exists";
         }
-        var written = task.listInherited("when").stream()
-                .flatMap(YamlValue::streamScalars)
-                .map(scalar -> "`" + scalar.text().strip().replaceAll("\\s+", " ") + "`")
-                .collect(Collectors.joining(" and "));
+        var written = quoteConditions(task.listInherited("when"), "`");
         return written.isEmpty()
                 ? tasks.collect(Collectors.joining(" and ", "the result of ", " calls for this step"))
                 : written;
+    }
+
+    private static String quoteConditions(List<YamlValue> conditions, String quote) {
+        return conditions.stream()
+                .flatMap(YamlValue::streamScalars)
+                .map(scalar -> quote + scalar.text().strip().replaceAll("\\s+", " ") + quote)
+                .collect(Collectors.joining(" and "));
     }
 
     private String registerResult(Supplier<CommandResult> sample) {

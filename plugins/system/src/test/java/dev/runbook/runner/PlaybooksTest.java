@@ -138,6 +138,14 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void quotesTheConditionOfUntilAsItWasWritten() throws Exception {
+        var result =
+                apply(PLAY + "    - {command: 'false', register: check, until: check.rc == 0, retries: 1, delay: 0}");
+
+        assertThat(getFailure(result).summary()).contains("`check.rc == 0` is false");
+    }
+
+    @Test
     void replacesOuterModuleDefaults() throws Exception {
         succeed(PLAY + """
                     - module_defaults: {copy: {force: false}}
@@ -288,6 +296,7 @@ class PlaybooksTest extends LocalShellsTestBase {
         write("x", "x");
 
         try (var prepared = prepare(PLAY + """
+                    - {command: /bin/bash --version, changed_when: false}
                     - {stat: {path: DIR/x}, register: old}
                     - {copy: {content: x, dest: DIR/x}, when: old.stat.exists}
                 """)) {

@@ -1,5 +1,6 @@
 package dev.runbook.api.action;
 
+import dev.runbook.api.model.HostQueryResult;
 import java.util.List;
 
 /** A read-only request that gathers facts from a host before planning. Many queries can be sent in one round trip. */

@@ -94,7 +94,7 @@ public record RunCommandAction(
                     case CommandSideEffect.NoSideEffect() -> "  (read-only)";
                     case CommandSideEffect.ReversibleSideEffect(var undo) ->
                         undo.equals(NO_UNDO_COMMAND)
-                                ? "  (undone by restoring the saved files)"
+                                ? "  (has no undo command)"
                                 : "  (undone by `" + CommandText.formatCommandLine(undo) + "`)";
                     case CommandSideEffect.IrreversibleSideEffect _, CommandSideEffect.PermanentSideEffect _ ->
                         "  (cannot be undone)";

@@ -14,9 +14,14 @@ import java.util.TreeMap;
  *     {@code [INDEX]}.
  * @param plannedValue the value computed at planning time, if the expression is a condition that uses no command
  *     results
+ * @param original the condition as the author of a playbook wrote it, if {@code source} is its translation
  */
 public record RunTimeExpression(
-        String source, String constants, Map<String, ResultField> results, Optional<Boolean> plannedValue) {
+        String source,
+        String constants,
+        Map<String, ResultField> results,
+        Optional<Boolean> plannedValue,
+        Optional<String> original) {
     /**
      * A field of a command's result.
      *
@@ -35,6 +40,11 @@ public record RunTimeExpression(
         public boolean refersToCurrentAttempt() {
             return result.isEmpty();
         }
+    }
+
+    public RunTimeExpression(
+            String source, String constants, Map<String, ResultField> results, Optional<Boolean> plannedValue) {
+        this(source, constants, results, plannedValue, Optional.empty());
     }
 
     public RunTimeExpression {

@@ -45,7 +45,7 @@ public record RunTimeEvaluator(Function<RunTimeExpression.ResultField, CommandRe
         if (holds) {
             return Optional.empty();
         }
-        var message = new StringBuilder("`" + condition.source() + "` is false");
+        var message = new StringBuilder("`" + condition.original().orElse(condition.source()) + "` is false");
         readCommandResults(condition).forEach((name, result) -> {
             var text = JsonMapper.shared().writeValueAsString(result);
             message.append("; ")

@@ -129,7 +129,8 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
                             conflict.message() + " after run " + run
                                     + other.map(", by run %s"::formatted).orElse(""),
                             other.map("run `runbook revert %s` first"::formatted)
-                                            .orElse("take that change back by hand")
+                                            .orElse(
+                                                    "take that change back by hand, for example by moving a new file elsewhere")
                                     + ", or leave out the host with --limit"));
                 }
             }

@@ -400,7 +400,12 @@ final class ObjectWriter {
         obstacle.ifPresent(reasons::add);
         reasons.add(
                 planned.reason().isEmpty()
-                        ? "the object did not exist in the cluster before it was restored"
+                        ? "recreated"
+                                + (requireReady
+                                                && obstacle.isEmpty()
+                                                && ReadinessChecker.hasReadinessStatus(current.get())
+                                        ? ", and ready"
+                                        : "")
                         : planned.reason());
         reasons.addAll(notes);
         var differences = desired.normalizeForComparison(false)
