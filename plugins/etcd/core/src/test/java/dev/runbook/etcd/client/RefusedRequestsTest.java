@@ -111,7 +111,7 @@ class RefusedRequestsTest {
                 var current = SnapshotFile.open(saveSnapshot(etcd, directory.resolve("now.db")))) {
             var keys = current.read().keys();
             keys.forEachChange(
-                    (at, key) -> applied.add(at.main() + " " + WalRequest.toKey(key.name()) + " " + at.tombstone()));
+                    0, (at, key) -> applied.add(at.main() + " " + WalRequest.toKey(key.name()) + " " + at.tombstone()));
             var window = ReplayWindowFinder.find(
                     old.read(),
                     List.of(new MemberLog(
