@@ -3,6 +3,7 @@ package dev.runbook.cluster.discovery;
 import dev.runbook.controlplane.facts.MemberStatusResult;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The information that etcd stores about the machines of its cluster.
@@ -19,15 +20,25 @@ public record ClusterMembership(
         List<MemberStatusResult.ClusterMember> members,
         List<String> apiServers,
         List<ControlPlaneNode> nodes) {
+    private static final Pattern HOST = Pattern.compile("\\w[\\w.-]*|(\\p{XDigit}*:){2,7}[\\p{XDigit}.]*");
+
     public ClusterMembership {
         members = List.copyOf(members);
-        apiServers = List.copyOf(apiServers);
+        apiServers = apiServers.stream().filter(ClusterMembership::isHostName).toList();
         nodes = List.copyOf(nodes);
+    }
+
+    /**
+     * Returns whether a text is a host name or an IP address. Anyone who can write to etcd chooses these texts, and they
+     * end up in inventories, in the arguments of ssh and in suggested commands.
+     */
+    static boolean isHostName(String text) {
+        return HOST.matcher(text).matches();
     }
 
     public record ControlPlaneNode(String name, List<String> addresses) {
         public ControlPlaneNode {
-            addresses = List.copyOf(addresses);
+            addresses = addresses.stream().filter(ClusterMembership::isHostName).toList();
         }
     }
 }

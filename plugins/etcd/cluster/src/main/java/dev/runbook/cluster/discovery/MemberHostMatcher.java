@@ -94,7 +94,12 @@ public final class MemberHostMatcher {
     private List<String> findUntriedAddresses(Stream<CandidateHost> machines) {
         return machines.filter(machine -> machine.facts.isEmpty())
                 .flatMap(machine -> Stream.concat(
-                        machine.member.map(MemberStatusResult.ClusterMember::name).filter(hasSshConfig).stream(),
+                        machine
+                                .member
+                                .map(MemberStatusResult.ClusterMember::name)
+                                .filter(ClusterMembership::isHostName)
+                                .filter(hasSshConfig)
+                                .stream(),
                         machine.addresses.stream())
                         .filter(candidate ->
                                 !unreachableHosts.containsKey(candidate) && !queriedHosts.containsKey(candidate))
@@ -189,9 +194,9 @@ public final class MemberHostMatcher {
         /** Returns the host name, falling back to the Kubernetes node name, the member name and finally the address. */
         private String resolveName() {
             return facts.map(found -> found.identity().hostname())
-                    .filter(name -> !name.isEmpty() && !name.startsWith("localhost"))
-                    .or(() -> nodeName)
-                    .or(() -> member.map(MemberStatusResult.ClusterMember::name).filter(name -> !name.isEmpty()))
+                    .filter(name -> ClusterMembership.isHostName(name) && !name.startsWith("localhost"))
+                    .or(() -> nodeName.filter(ClusterMembership::isHostName))
+                    .or(() -> member.map(MemberStatusResult.ClusterMember::name).filter(ClusterMembership::isHostName))
                     .or(this::primaryHostAddress)
                     .orElse("member");
         }
@@ -297,7 +302,7 @@ public final class MemberHostMatcher {
         for (var text : member.peerUrls()) {
             try {
                 var url = EtcdUrl.parse(text);
-                if (!url.isReachableOnLoopback()) {
+                if (!url.isReachableOnLoopback() && ClusterMembership.isHostName(url.host())) {
                     addresses.add(url.host());
                 }
             } catch (MemberConfigException invalidUrl) {

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests generating an inventory from etcd's member list, and comparing an inventory with that list. */
 class DiscoveredInventoryTest {
@@ -93,6 +95,35 @@ class DiscoveredInventoryTest {
         assertThat(InventoryRenderer.render(ofFile, unasked.listHosts(), List.of(), LocalDate.of(2026, 1, 2)))
                 .contains("{ansible_host: FILL-IN}")
                 .contains("NOT REACHED: the member's peer URL is http://localhost:2380");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,b", "a:22", "a[1:3]", "$(id)", "x;id", "-Ffile", "root@a", "../a", "{{ 1 }}"})
+    void usesOnlyHostNamesAndAddressesAsHosts(String text) {
+        var member = new MemberStatusResult.ClusterMember(
+                "1", text, List.of("https://-Ffile:2380", "https://10.0.0.1:2380"), false);
+        var nodes = List.of(
+                new ClusterMembership.ControlPlaneNode(text, List.of(text, "10.0.0.1")),
+                new ClusterMembership.ControlPlaneNode("other", List.of(text, "fd00::2")));
+        var matching = new MemberHostMatcher(
+                new ClusterMembership("", Optional.empty(), List.of(member), List.of(text), nodes), _ -> true);
+
+        assertThat(matching.findAddressesToQuery()).containsExactly("10.0.0.1");
+        assertThat(matching.listHosts()).extracting(DiscoveredHost::name).containsExactly("10.0.0.1", "other");
+        assertThat(matching.listHosts())
+                .extracting(host -> host.address().orElseThrow())
+                .containsExactly("10.0.0.1", "fd00::2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r", "\u0085", "\u2028"})
+    void keepsMemberNameInsideComments(String lineBreak) {
+        var name = "cp1" + lineBreak + "injected: {}";
+        var membership = new ClusterMembership(name, Optional.of(name), List.of(), List.of(), List.of());
+        var host = new DiscoveredHost("cp1", Optional.of("10.0.0.1"), Optional.of(name), false, Optional.empty());
+
+        assertThat(InventoryRenderer.render(membership, List.of(host), List.of(), LocalDate.of(2026, 1, 2)))
+                .doesNotContain(lineBreak + "injected");
     }
 
     @Test
