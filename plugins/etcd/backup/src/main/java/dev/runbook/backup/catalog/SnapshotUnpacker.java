@@ -15,6 +15,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.ZipEntry;
+import org.apache.commons.compress.archivers.ArchiveEntry;
 import org.apache.commons.compress.archivers.ArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
@@ -69,12 +73,19 @@ public final class SnapshotUnpacker {
                 return;
             }
             int databases = 0;
-            while (archive.getNextEntry() != null) {
+            ArchiveEntry database = null;
+            var checksum = new CRC32();
+            for (ArchiveEntry header; (header = archive.getNextEntry()) != null; ) {
                 var entry = new BufferedInputStream(archive);
                 var start = peek(entry);
                 if (start.length >= 20 && Arrays.equals(start, 16, 20, BBOLT_MAGIC, 0, 4) && ++databases == 1) {
-                    copy(entry, target);
+                    database = header;
+                    copy(new CheckedInputStream(entry, checksum), target);
                 }
+            }
+            // The zip reader does not verify checksums, and may learn one only after it has passed the entry.
+            if (database instanceof ZipEntry zipped && zipped.getCrc() != checksum.getValue()) {
+                throw new IOException("the CRC-32 of the database does not match");
             }
             // Compression and encryption verify the data only at its end.
             plain.transferTo(OutputStream.nullOutputStream());

@@ -38,6 +38,7 @@ class SnapshotUnpackerTest {
     @ValueSource(
             strings = {
                 "\"$JAR\" -cMf packed etcd-snapshot.db",
+                "\"$JAR\" -c0Mf packed etcd-snapshot.db k0s.yaml",
                 "tar -czf packed pki etcd-snapshot.db k0s.yaml",
                 "tar -cf packed etcd-snapshot.db pki",
                 "gzip -c etcd-snapshot.db >packed"
@@ -58,6 +59,7 @@ class SnapshotUnpackerTest {
         tar -czf packed pki k0s.yaml                                 | contains 0 etcd databases
         cp etcd-snapshot.db other.db; tar -czf packed *.db           | contains 2 etcd databases
         tar -czf packed etcd-snapshot.db pki; truncate -s -4 packed  | is truncated
+        "$JAR" -c0Mf packed *.db; LC_ALL=C sed -i s/peerURLs/peerURLz/ packed | CRC-32
         gzip -c pki/ca.crt >packed                                   | not an etcd snapshot
         """)
     void namesPackedFileThatHasNoUsableSnapshot(String script, String reason) throws IOException, InterruptedException {
