@@ -22,13 +22,13 @@ distributions:
   runbook:
     type: BINARY
     artifacts:
-      - path: 'target/release/runbook-{{projectVersion}}-linux-amd64.tar.gz'
+      - path: 'target/release/runbook-{{projectVersion}}-linux-amd64.zip'
         platform: linux-x86_64
-      - path: 'target/release/runbook-{{projectVersion}}-linux-arm64.tar.gz'
+      - path: 'target/release/runbook-{{projectVersion}}-linux-arm64.zip'
         platform: linux-aarch_64
-      - path: 'target/release/runbook-{{projectVersion}}-darwin-amd64.tar.gz'
+      - path: 'target/release/runbook-{{projectVersion}}-darwin-amd64.zip'
         platform: osx-x86_64
-      - path: 'target/release/runbook-{{projectVersion}}-darwin-arm64.tar.gz'
+      - path: 'target/release/runbook-{{projectVersion}}-darwin-arm64.zip'
         platform: osx-aarch_64
     brew:
       active: RELEASE
@@ -36,4 +36,4 @@ distributions:
 
 files:
   globs:
-    - pattern: 'target/release/*{.deb,.rpm,.jar,.cdx.json,-portable.tar.gz}'
+    - pattern: 'target/release/*{.deb,.rpm,.jar,.cdx.json,.tar.gz}'
