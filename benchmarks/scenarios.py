@@ -47,7 +47,7 @@ def ansible(bench, hosts):
     }
     command = ["ansible-playbook", "-i", "inventory.yml", "play.yml"]
     yield Tool("Ansible", command, settings)
-    if subprocess.run(["dpkg-query", "-W", "ansible-mitogen"], capture_output=True).returncode == 0:
+    if "mitogen_linear" in subprocess.run(["ansible-doc", "-t", "strategy", "-F"], capture_output=True, text=True).stdout:
         yield Tool("Ansible with Mitogen", command, settings | {"ANSIBLE_STRATEGY": f"mitogen_{bench.options.strategy}"})
 
 

@@ -21,6 +21,8 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - name: Check that the tag names the version in the pom
+        run: grep -qxF "  <version>$(src/dist/version)</version>" pom.xml
       - name: Install the GNU tools that make the archive reproducible
         if: runner.os == 'macOS'
         run: |

@@ -64,6 +64,8 @@ class CommandReferenceTest {
         undelete localhost --from b.db             |
         undelete rolebinding/shop/ann@example.com  |
         history ann@example.com -i prod.yml        |
+        undelete localhost 127.0.0.1               | undelete localhost -i 127.0.0.1
+        plan p.yml localhost --limit localhost     | plan p.yml -i localhost --limit localhost
         history 1200                               |
         apply site@2.yml -l localhost              |
         unlock root@cp1                            |

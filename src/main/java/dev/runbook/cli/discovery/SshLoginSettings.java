@@ -163,7 +163,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
 
     private String formatDestination(String address) {
         return findVariable(USER).map(user -> user + "@").orElse("")
-                + address
+                + (address.contains(":") ? "[" + address + "]" : address)
                 + findVariable(PORT).map(port -> ":" + port).orElse("");
     }
 

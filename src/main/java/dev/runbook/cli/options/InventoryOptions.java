@@ -36,7 +36,7 @@ public final class InventoryOptions {
     public static boolean isHost(String word) {
         var host = SshDestination.parse(word);
         if (host.isEmpty()
-                || word.matches("(?s)\\d+|[-@].*|.*[/,=\\s].*|.*\\.(ya?ml|ini|json|db)")
+                || word.matches("(?s)[\\d-]+|[-@].*|.*[/,=\\s].*|.*\\.(ya?ml|ini|json|db)")
                 || Files.exists(ShippedFileLocator.resolveInventory(Path.of(word)))) {
             return false;
         }

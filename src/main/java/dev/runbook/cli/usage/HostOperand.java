@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Lets users write {@code runbook doctor root@cp1} for {@code runbook doctor -i root@cp1}. */
@@ -33,12 +34,24 @@ public final class HostOperand {
             return arguments;
         }
         // Without a user, the name of a host could also be that of a namespace to look for in backups, or of a runbook.
-        var hosts = typed.operands().stream().filter(word -> word.contains("@") || !typed.hasOption("--from"));
+        // If several operands could be hosts, as with a wildcard in the SSH configuration, the last one is the host.
+        var hosts =
+                typed.operands().reversed().stream().filter(word -> word.contains("@") || !typed.hasOption("--from"));
+        var spec = command;
         hosts.filter(word -> !ShippedFileLocator.listRunbookNames().contains(word))
                 .sorted(Comparator.comparing(word -> !word.contains("@")))
                 .filter(InventoryOptions::isHost)
                 .findFirst()
-                .ifPresent(host -> words.add(words.lastIndexOf(host), "-i"));
+                .flatMap(host -> IntStream.range(1, words.size())
+                        .filter(index -> words.get(index).equals(host) && !takesValue(spec, words.get(index - 1)))
+                        .boxed()
+                        .reduce((_, last) -> last))
+                .ifPresent(index -> words.add(index, "-i"));
         return words.toArray(String[]::new);
+    }
+
+    private static boolean takesValue(CommandSpec command, String word) {
+        var option = command.optionsMap().get(word);
+        return option != null && option.arity().min() > 0;
     }
 }

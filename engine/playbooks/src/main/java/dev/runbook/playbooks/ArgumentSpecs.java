@@ -38,7 +38,7 @@ record ArgumentSpecs(TaskScope scope) {
         var defined = scope.listVariableNames();
         return findViolations(
                         Task.asMapping(scope.task.getCall().value(), "options"),
-                        name -> defined.contains(name) ? scope.lookUp(name) : null)
+                        name -> defined.contains(name) || name.startsWith("ansible_") ? scope.lookUp(name) : null)
                 .reduce((first, second) -> first + "; " + second)
                 .<Outcome>map(text -> new Outcome.Failure(RunTimeText.of(text)))
                 .orElseGet(Outcome.Passed::new);
@@ -48,13 +48,20 @@ record ArgumentSpecs(TaskScope scope) {
         return options.entries().stream().flatMap(option -> {
             var spec = Task.asMapping(option.value(), "an option");
             var value = values.apply(option.name());
+            boolean isRequired = findText(spec, "required")
+                    .flatMap(ModuleArguments::parseBoolean)
+                    .orElse(false);
             if (value == null || value instanceof JinjaValue.Undefined) {
-                return Stream.of(option.name() + " is required")
-                        .filter(_ -> findText(spec, "required")
-                                .flatMap(ModuleArguments::parseBoolean)
-                                .orElse(false));
+                return Stream.of(option.name() + " is required").filter(_ -> isRequired);
             }
-            if (findText(spec, "type").equals(Optional.of("list")) && value instanceof List<?> items) {
+            if (value == JinjaValue.None.NONE
+                    && !isRequired
+                    && Task.find(spec, "default").isEmpty()) {
+                return Stream.empty();
+            }
+            if (findText(spec, "type").equals(Optional.of("list"))
+                    && (value instanceof List || value instanceof String)) {
+                List<?> items = value instanceof List<?> list ? list : CommandModules.splitList(value);
                 return items.stream().flatMap(item -> findViolations(option.name(), item, spec, "elements"));
             }
             return findViolations(option.name(), value, spec, "type");
@@ -62,7 +69,7 @@ record ArgumentSpecs(TaskScope scope) {
     }
 
     private Stream<String> findViolations(String name, Object value, Mapping spec, String typeKey) {
-        if (value == JinjaValue.None.NONE || value instanceof JinjaValue.Secret) {
+        if (value instanceof JinjaValue.Secret) {
             return Stream.empty();
         }
         var known = value instanceof JinjaValue.Deferred ? DeferredValues.assumeAll(value) : value;
@@ -71,7 +78,7 @@ record ArgumentSpecs(TaskScope scope) {
             case "bool" -> ModuleArguments.parseBoolean(known).isPresent();
             case "int" -> known instanceof Boolean || known.toString().strip().matches("[-+]?\\d+(\\.0*)?");
             case "float" -> known instanceof Boolean || known.toString().strip().matches("[-+\\d.eE]+");
-            case "list" -> !(known instanceof Map);
+            case "list" -> !(known instanceof Map) && known != JinjaValue.None.NONE;
             case "dict" -> known instanceof Map || (known instanceof String text && text.matches("(?s)\\{.*|.*=.*"));
             default -> true;
         };

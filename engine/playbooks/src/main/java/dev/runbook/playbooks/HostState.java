@@ -37,10 +37,10 @@ final class HostState {
     final IdentityHashMap<Task, List<Condition>> notifications = new IdentityHashMap<>();
 
     /** The conditions under which each role has completed in the current play, by its identity. */
-    final Map<String, List<Condition>> finishedRoles = new HashMap<>();
+    final Map<List<Object>, List<Condition>> finishedRoles = new HashMap<>();
 
     /** The conditions under which a task or a handler of each role has run in the current play, by its identity. */
-    final Map<String, List<Condition>> executions = new HashMap<>();
+    final Map<List<Object>, List<Condition>> executions = new HashMap<>();
 
     /** The conditions under which a task has failed that an enclosing block will rescue. */
     final List<Condition> failures = new ArrayList<>();

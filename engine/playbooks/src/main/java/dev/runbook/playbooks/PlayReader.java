@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -184,16 +183,15 @@ record PlayReader(Expansion expansion, Play play) {
                 .map(Inclusion::allowsDuplicates)
                 .orElse(meta.get("allow_duplicates") instanceof Scalar flag && Boolean.TRUE.equals(flag.toJavaValue()));
         var parameters = Task.filter(entry, key -> !Task.KEYWORDS.contains(key) && !key.equals("role"));
-        var identity = List.of(
-                        directory,
-                        inclusion.isPresent(),
-                        new TreeMap<>(from),
-                        sortByName(parameters),
-                        sortByName(Task.asMapping(
-                                Task.find(entry, "vars").orElse(Task.filter(entry, _ -> false)), "vars")),
-                        listValues(entry, "when"),
-                        listValues(entry, "tags"))
-                .toString();
+        List<Object> identity = List.of(
+                directory,
+                inclusion.isPresent(),
+                from,
+                parameters.toJavaValue(),
+                Task.asMapping(Task.find(entry, "vars").orElse(Task.filter(entry, _ -> false)), "vars")
+                        .toJavaValue(),
+                listValues(entry, "when"),
+                listValues(entry, "tags"));
         var dependencies = new ArrayList<Role>();
         var role = new Role(
                 parent.findRole()
@@ -227,10 +225,6 @@ record PlayReader(Expansion expansion, Play play) {
         }
         parts.apply("tasks").forEach(file -> tasks.addAll(readTasks(Optional.of(files.read(file)), inside)));
         return new PlayNode.RoleRun(role, List.copyOf(required), tasks);
-    }
-
-    private static Map<?, ?> sortByName(Mapping mapping) {
-        return new TreeMap<>((Map<?, ?>) mapping.toJavaValue());
     }
 
     private static List<String> listValues(Mapping entry, String key) {

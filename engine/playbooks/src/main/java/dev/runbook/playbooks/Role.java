@@ -22,7 +22,7 @@ record Role(
         Map<String, Object> parameters,
         Map<String, Object> entryVariables,
         List<Role> dependencies,
-        String identity,
+        List<Object> identity,
         boolean allowsDuplicates) {
     /** Returns the role's direct and indirect dependencies, followed by the role. */
     List<Role> listWithDependencies() {

@@ -38,7 +38,8 @@ final class TaskScope {
     /** The value of {@code omit}. It is random, so that data from a host cannot remove an argument. */
     private static final String OMIT = "__omit_" + UUID.randomUUID();
 
-    private static final Pattern PARTIAL_RESULT = Pattern.compile("(?<![\\w./-])" + LazyMap.UNAVAILABLE_KEYS + "\\b");
+    private static final Pattern PARTIAL_RESULT =
+            Pattern.compile("(?<![^\\s\"'{,])" + LazyMap.UNAVAILABLE_KEYS + "[\"']?[:=]");
 
     final Expansion expansion;
     final Play play;

@@ -303,6 +303,7 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 tasks: [{include_role: {name: flush}, loop: [1, 2]}]
                 tasks: [{include_role: {name: nested}, vars: {value: outside}}]
                 roles: [{role: nested, value: parameter}]
+                roles: [{role: inner, value: 1.10}, {role: inner, value: '1.1'}]
                 roles: [inner], tasks: [include_role: {name: inner, allow_duplicates: false}]
                 tasks: [include_role: {name: inner}, include_role: {name: inner, allow_duplicates: false}]
                 tasks: [import_role: {name: outer}], post_tasks: [import_role: {name: inner}, debug: {msg: 'a: {{ value }}'}]
@@ -323,8 +324,9 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 argument_specs:
                   main:
                     options:
-                      needed: {required: true}
+                      needed: {required: true, choices: [x]}
                       count: {type: int}
+                      level: {type: int, default: 1}
                       flag: {type: bool}
                       mode: {choices: ['yes', fast, '2']}
                       ports: {type: list, elements: int, choices: '{{ [80, 443] }}'}
@@ -334,12 +336,13 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
         var cases = """
                 needed: x | other: x | count: '7' | count: seven | count: 1.5 | flag: 'no' | flag: maybe | mode: yes | mode: 2 \
                 | mode: slow | ports: 80 | ports: ['443'] | ports: [80, 22] | ports: {a: 1} | users: [name: x] | users: [{}] \
-                | users: [x] | count: null""".split("\\|", -1);
+                | users: [x] | count: null | ports: '80,443' | needed: null | level: null""".split("\\|", -1);
         for (int number = 0; number < cases.length; number++) {
             plays.append("""
                     - block: [{include_role: {name: app}, vars: {%s%s}}, debug: {msg: 'a: %d accepted'}]
                       rescue: [debug: {msg: 'a: %3$d rejected'}]
-                    """.formatted(number < 2 ? "" : "needed: x,", cases[number], number)
+                    """.formatted(
+                            cases[number].matches(" *(needed|other).*") ? "" : "needed: x,", cases[number], number)
                     .indent(4));
         }
 

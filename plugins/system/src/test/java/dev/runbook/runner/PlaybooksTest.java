@@ -126,7 +126,7 @@ class PlaybooksTest extends LocalShellsTestBase {
     void refusesToWriteResultThatLacksFields() throws Exception {
         plan(PLAY + """
                     - {stat: {path: DIR}, register: found}
-                    - {copy: {content: max_unavailable, dest: DIR/x}, register: copied, until: copied is succeeded}
+                    - {copy: {content: 'max_unavailable: ${name}_unavailable', dest: DIR/x}, register: copied, until: copied is succeeded}
                     - copy: {content: '{{ found.stat | to_json }}', dest: DIR/y}
                 """);
 

@@ -10,7 +10,6 @@ import dev.runbook.runner.PlanResult;
 import dev.runbook.runner.RunIdentityGenerator;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;
-import dev.runbook.runtime.plan.Plan;
 import dev.runbook.steps.shared.LostQuorumGuard;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,7 +58,7 @@ public record RunSequence(
                                 + " first to create it")
                 + ", then " + request.runbook() + ".");
         var source = engine.plan(first, run, strict, listener);
-        boolean isCreated = source instanceof PlanResult.PreparedPlan ready && onlyReplays(ready.plan())
+        boolean isCreated = source instanceof PlanResult.PreparedPlan ready && onlyReplays(ready)
                 ? operator.applyUnconfirmed(ready)
                 : applyTryingOtherSurvivors(source, first);
         if (!isCreated) {
@@ -80,8 +79,10 @@ public record RunSequence(
     }
 
     /** Unlike a salvage, which chooses among the survivors, a replay leaves the user nothing to decide. */
-    private static boolean onlyReplays(Plan plan) {
+    private static boolean onlyReplays(PlanResult.PreparedPlan ready) {
+        var plan = ready.plan();
         return plan.steps().size() == 1
+                && ready.call().supplementaryPlanDataOrEmpty().finalActions().isEmpty()
                 && plan.steps().getFirst().streamForwardActions().anyMatch(VerifyReplayAction.class::isInstance);
     }
 

@@ -139,6 +139,11 @@ public final class MemberHostMatcher {
                         + String.join(", ", peer.peerUrls()) + ", which is a loopback address"));
     }
 
+    /** An inventory host with a name of the controller would receive the tasks that are delegated to the controller. */
+    private static boolean isUsableName(String name) {
+        return ClusterMembership.isHostName(name) && !name.matches("localhost.*|127\\..*|::1");
+    }
+
     private static String describeHost(HostFacts host) {
         var hostname = host.identity().hostname();
         return host.memberStatus()
@@ -194,9 +199,10 @@ public final class MemberHostMatcher {
         /** Returns the host name, falling back to the Kubernetes node name, the member name and finally the address. */
         private String resolveName() {
             return facts.map(found -> found.identity().hostname())
-                    .filter(name -> ClusterMembership.isHostName(name) && !name.startsWith("localhost"))
-                    .or(() -> nodeName.filter(ClusterMembership::isHostName))
-                    .or(() -> member.map(MemberStatusResult.ClusterMember::name).filter(ClusterMembership::isHostName))
+                    .filter(MemberHostMatcher::isUsableName)
+                    .or(() -> nodeName.filter(MemberHostMatcher::isUsableName))
+                    .or(() ->
+                            member.map(MemberStatusResult.ClusterMember::name).filter(MemberHostMatcher::isUsableName))
                     .or(this::primaryHostAddress)
                     .orElse("member");
         }

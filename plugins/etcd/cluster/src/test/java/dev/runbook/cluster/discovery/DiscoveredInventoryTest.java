@@ -97,6 +97,16 @@ class DiscoveredInventoryTest {
                 .contains("NOT REACHED: the member's peer URL is http://localhost:2380");
     }
 
+    @Test
+    void givesNoHostTheNameOfTheController() {
+        var member = new MemberStatusResult.ClusterMember("1", "localhost", List.of("https://10.0.0.1:2380"), false);
+        var membership = new ClusterMembership("", Optional.empty(), List.of(member), List.of(), List.of());
+
+        assertThat(new MemberHostMatcher(membership, _ -> false).listHosts())
+                .extracting(DiscoveredHost::name)
+                .containsExactly("10.0.0.1");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"a,b", "a:22", "a[1:3]", "$(id)", "x;id", "-Ffile", "root@a", "../a", "{{ 1 }}"})
     void usesOnlyHostNamesAndAddressesAsHosts(String text) {

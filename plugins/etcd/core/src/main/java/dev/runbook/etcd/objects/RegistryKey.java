@@ -71,6 +71,7 @@ public record RegistryKey(String resource, String namespace, String name) {
     private boolean isPlausible() {
         return switch (resource) {
             case "events", "leases" -> !namespace.isEmpty();
+            case "ipaddresses" -> namespace.isEmpty();
             case "ranges" -> name.matches("(secondary)?service(ips|nodeports)");
             default -> true;
         };

@@ -207,6 +207,9 @@ class ObjectsTest {
         assertThat(RegistryKey.of("/cluster1/ipaddresses/10.0.0.1").resource()).isEqualTo("ipaddresses");
         assertThat(RegistryKey.of("/cluster1/ranges/servicenodeports").resource())
                 .isEqualTo("ranges");
+        assertThat(RegistryKey.of("/cluster1/ipam.example.org/ipaddresses/shop/a")
+                        .resource())
+                .isEqualTo("ipam.example.org/ipaddresses");
         assertThat(RegistryKey.of("/shop/ranges/summer").resource()).isEmpty();
         assertThat(RegistryKey.of("/kubernetes.io/example.org/widgets/shop/w"))
                 .isEqualTo(new RegistryKey("example.org/widgets", "shop", "w"));

@@ -60,7 +60,6 @@ public record HostSummary(
                 host.memberStatus()
                         .flatMap(MemberStatusResult.ReachableMemberStatus::database)
                         .map(MemberStatusResult.DatabaseSize::size)
-                        .or(() -> host.member().map(member -> member.data().databaseBytes()))
                         .filter(bytes -> bytes > 0),
                 evidence.fileSystems().stream().findFirst().map(HostQueryResult.FileSystemInfo::freeBytes));
     }
