@@ -32,7 +32,6 @@ record TaskEvaluator(TaskScope scope) {
             "async", "0",
             "check_mode", "(?i)false|no|0",
             "delegate_facts", "(?i)false|no|0",
-            "throttle", "0",
             "become_exe", "",
             "become_flags", "",
             "remote_user", "",
@@ -69,8 +68,12 @@ record TaskEvaluator(TaskScope scope) {
         }
         try {
             checkKeywords();
+            var outcome = evaluateModule(task.getModule());
+            if (outcome instanceof Outcome.Change || outcome instanceof Outcome.Command) {
+                checkThrottle();
+            }
             return new Evaluation(
-                    evaluateModule(task.getModule()),
+                    outcome,
                     findDelegate(scope),
                     scope.findFlag("ignore_errors").orElse(false),
                     scope.findKeyword("notify").stream()
@@ -109,11 +112,18 @@ record TaskEvaluator(TaskScope scope) {
                 .ifPresent(value -> {
                     throw Refusals.unsupported(
                                     "`" + keyword + ": " + value + "`",
-                                    keyword.equals("throttle")
-                                            ? "set `serial` on the play instead"
-                                            : "remove the keyword. Set the connection, its user and its port in the inventory")
+                                    "remove the keyword. Set the connection, its user and its port in the inventory")
                             .at(scope.task.findInherited(keyword).orElseThrow().position());
                 }));
+    }
+
+    /** A step runs on all hosts of a batch at once. Work on the controller's cache is done one task at a time. */
+    private void checkThrottle() {
+        int limit = findNumber(scope, "throttle").orElse(0);
+        if (limit > 0 && limit < scope.play.batch.size()) {
+            throw Refusals.unsupported("`throttle: " + limit + "`", "set `serial` on the play instead")
+                    .at(scope.task.findInherited("throttle").orElseThrow().position());
+        }
     }
 
     private boolean isLoginUser(String name) {

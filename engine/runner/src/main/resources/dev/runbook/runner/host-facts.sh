@@ -28,7 +28,12 @@ date "+date_time=year %Y month %m day %d hour %H minute %M second %S epoch %s da
 echo "user_id=$(id -un)"
 echo "user_dir=$(getent passwd "$(id -u)" | cut -d : -f 6)"
 if [ -e /sys/fs/selinux/enforce ]; then echo selinux=enabled; else echo selinux=disabled; fi
-! command -v python3 >/dev/null || echo "python_version=$(python3 -V | sed 's/.* //')"
+if command -v python3 >/dev/null; then
+    echo "python_version=$(python3 -V | sed 's/.* //')"
+elif command -v apt-cache >/dev/null; then
+    # Ansible would need Python to be installed first, so roles expect the version that the distribution offers.
+    echo "python_version=$(apt-cache policy python3 2>/dev/null | sed -n 's/^ *Candidate: \([0-9.]*\).*/\1/p')"
+fi
 # Like Ansible, list only the file systems on a device or a server.
 awk '($1 ~ /^\// || $1 ~ /:\//) && $3 != "none" { print "mount=" $1, $2, $3, $4 }' /proc/mounts
 

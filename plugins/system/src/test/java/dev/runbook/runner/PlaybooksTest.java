@@ -146,6 +146,20 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void refusesThrottleOnlyIfTheBatchIsLarger() throws Exception {
+        var play = "- {hosts: all, serial: SIZE, gather_facts: false, tasks: [{command: 'true', throttle: 1}]}";
+
+        succeed(play.replace("SIZE", "1"));
+        plan(play.replace("SIZE", "2"));
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains("throttle", "serial");
+    }
+
+    @Test
     void replacesOuterModuleDefaults() throws Exception {
         succeed(PLAY + """
                     - module_defaults: {copy: {force: false}}
@@ -226,6 +240,7 @@ class PlaybooksTest extends LocalShellsTestBase {
         prepare(PLAY + """
                     - check_mode: false
                       delegate_to: localhost
+                      throttle: 1
                       block:
                         - file: {path: DIR/cache, state: directory, mode: 0710}
                         - unarchive: {src: DIR/archive.tar, dest: DIR/cache, mode: 'u=rwx,go=', extra_opts: [--strip-components=1]}
@@ -321,7 +336,6 @@ class PlaybooksTest extends LocalShellsTestBase {
             {command: 'true', vars: {ansible_user: daemon}}          | ansible_user
             {command: 'true', vars: {ansible_connection: ssh}}       | ansible_connection
             {lineinfle: {path: DIR/x, line: x}}                      | did you mean lineinfile?
-            {command: 'true', throttle: 1}                                                     | serial
             {command: 'true', become_flags: -i}                                                | become_flags
             {command: 'true', args: {chdir: '~'}}                                              | ~
             {copy: {src: runbook.yml, dest: DIR/x}, no_log: true}                              | no_log
