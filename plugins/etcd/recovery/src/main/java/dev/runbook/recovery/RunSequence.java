@@ -58,7 +58,7 @@ public record RunSequence(
                                 + " first to create it")
                 + ", then " + request.runbook() + ".");
         var source = engine.plan(first, run, strict, listener);
-        boolean isCreated = source instanceof PlanResult.PreparedPlan ready && onlyReplays(ready)
+        boolean isCreated = (source instanceof PlanResult.PreparedPlan ready && onlyReplays(ready))
                 ? operator.applyUnconfirmed(ready)
                 : applyTryingOtherSurvivors(source, first);
         if (!isCreated) {
