@@ -20,7 +20,7 @@ record ArgumentSpecs(TaskScope scope) {
     /** The module of that task. It is not Ansible's {@code validate_argument_spec}, which has other arguments. */
     static final String MODULE = "argument specs";
 
-    /** Returns the keys of the task, if the metadata of a role specifies the options of the given file of tasks. */
+    /** Creates the validation task for a role's entry point. Returns empty if that entry point declares no options. */
     static Optional<Mapping> createTask(Map<String, Object> meta, String entryPoint) {
         return Optional.ofNullable((YamlValue) meta.get("argument_specs"))
                 .flatMap(specs -> Task.find(Task.asMapping(specs, "argument_specs"), entryPoint))

@@ -78,7 +78,7 @@ public record RunSequence(
         operator.confirmAndApply(planned);
     }
 
-    /** Unlike a salvage, which chooses among the survivors, a replay leaves the user nothing to decide. */
+    /** Returns whether the plan only replays a write-ahead log, which does not modify the cluster. */
     private static boolean onlyReplays(PlanResult.PreparedPlan ready) {
         var plan = ready.plan();
         return plan.steps().size() == 1

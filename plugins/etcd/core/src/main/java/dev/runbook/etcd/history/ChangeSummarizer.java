@@ -236,7 +236,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
         // The default ServiceAccount has no fields, and therefore no field manager.
         boolean isDefaultObject = next.type() == ObjectChange.Type.CREATED
                 && next.change().keyAsText().matches(".*/serviceaccounts/[^/]+/default");
-        // A write that only removes fields has no manager, and may remove the entry of the manager that set them.
+        // Removing a field can also remove its manager from managedFields, so check the earlier managers too.
         var earlierState = ObjectState.of(next.change().previousValue().orElse(MemorySegment.NULL));
         boolean hasOnlySystemManagers = next.manager().isEmpty()
                 && !state.managers().isEmpty()

@@ -57,7 +57,7 @@ public record RegistryKey(String resource, String namespace, String name) {
                 }
             }
         }
-        // The prefix can contain a dot too, so custom resources come second.
+        // Look for custom resources last, because a prefix with a dot would be mistaken for an API group.
         for (int prefix = 1; prefix <= MAX_PREFIX_SEGMENTS && prefix + 2 < segments.size(); prefix++) {
             var rest = segments.subList(prefix, segments.size());
             if (CUSTOM_RESOURCE.matcher(String.join("/", rest)).matches()) {
@@ -67,7 +67,7 @@ public record RegistryKey(String resource, String namespace, String name) {
         return new RegistryKey("", "", key);
     }
 
-    /** Tells the records that are hidden as routine from an application's own keys, such as {@code /shop/events/1}. */
+    /** Returns false for a key that only resembles a built-in resource, such as {@code /shop/events/1}. */
     private boolean isPlausible() {
         return switch (resource) {
             case "events", "leases" -> !namespace.isEmpty();
