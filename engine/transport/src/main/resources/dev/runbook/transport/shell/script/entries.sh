@@ -35,7 +35,11 @@ rb_is_replaceable() { # physical-path
 
 # Succeeds if a path belongs to this user, is not a link, and grants nothing to others.
 rb_is_private() { # path
-    case $(stat -c '%u %A' -- "$1") in "$rb_uid "[-d]???--[-S]---) ;; *) return 1 ;; esac
+    rb_is_private_access "$(stat -c '%u %A' -- "$1")"
+}
+
+rb_is_private_access() { # uid-and-symbolic-mode
+    case $1 in "$rb_uid "[-d]???--[-S]---) ;; *) return 1 ;; esac
 }
 
 rb_fail_because_replaced() { # path
@@ -180,9 +184,9 @@ rb_is_link() { # path
     [ -L "$1" ]
 }
 
-# Runs stat on a name or on a pinned entry. A symbolic link is never followed.
+# Replaces a command substitution with stat on a name or on a pinned entry. A symbolic link is never followed.
 rb_stat_entry() { # format path
-    case $2 in /proc/self/fd/[78]) stat -L -c "$1" -- "$2" ;; *) stat -c "$1" -- "$2" ;; esac
+    case $2 in /proc/self/fd/[78]) exec stat -L -c "$1" -- "$2" ;; *) exec stat -c "$1" -- "$2" ;; esac
 }
 
 # Sets rb_identity to the inode number and the time of birth. A device number can change at a reboot, and an inode
@@ -191,11 +195,14 @@ rb_read_identity() { # path
     rb_identity=$(rb_stat_entry %i:%.9W "$1")
 }
 
-# An overlay file system gives a path a new time of birth at its first change.
 rb_has_identity() { # path identity|inode
-    rb_read_identity "$1" || return 1
-    case $2 in "$rb_identity" | "${rb_identity%%:*}") return 0 ;; esac
-    [ "${rb_identity%%:*}" = "${2%%:*}" ] && [ "$(stat -f -c %t .)" = 794c7630 ]
+    rb_read_identity "$1" && rb_matches_identity "$2"
+}
+
+# Compares with rb_identity. An overlay file system gives a path a new time of birth at its first change.
+rb_matches_identity() { # identity|inode
+    case $1 in "$rb_identity" | "${rb_identity%%:*}") return 0 ;; esac
+    [ "${rb_identity%%:*}" = "${1%%:*}" ] && [ "$(stat -f -c %t .)" = 794c7630 ]
 }
 
 # Sets rb_version to the mode, owner and group of an entry. Unless it is a directory, its size and modification time
@@ -209,7 +216,9 @@ rb_read_version() { # path
 
 # Succeeds if a descriptor was opened at the given path, and not through a link.
 rb_is_open_at() { # descriptor path
-    [ "$(readlink -n "/proc/self/fd/$1" && echo .)" = "$2." ] && rb_is_in_own_namespace "/proc/self/fd/$1"
+    # The second operand keeps the shell from removing line breaks at the end of the name.
+    [ "$(readlink "/proc/self/fd/$1" /proc/self/root)" = "$2
+/" ] && rb_is_in_own_namespace "/proc/self/fd/$1"
 }
 
 # Calls a function with rb_pinned set to a name of the entry that no other user can replace. chmod, cp and redirections

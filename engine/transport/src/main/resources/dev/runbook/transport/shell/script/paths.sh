@@ -93,19 +93,22 @@ rb_finish_path_change() { # version path-to-sync...
     printf '%s' "done $rb_left_version" >>"$rb_record"
 }
 
-# Sets rb_holding to the holding directory of rb_record, which need not exist, and rb_held to a name of that directory
-# that no other user can replace.
-rb_find_holding() {
+# Sets rb_holding to the holding directory of rb_record, which need not exist.
+rb_read_holding_record() {
     rb_holding=$rb_record.files rb_holding_identity=
-    if rb_read_whole_file "$rb_record.holding"; then
-        case $rb_text in /*//*//*)
-            rb_holding=${rb_text%%//*}
-            rb_text=${rb_text#*//}
-            rb_staging_prefix=${rb_text%%//*}
-            rb_holding_identity=${rb_text#*//}
-            ;;
-        esac
-    fi
+    rb_read_whole_file "$rb_record.holding" || return 0
+    case $rb_text in /*//*//*)
+        rb_holding=${rb_text%%//*}
+        rb_text=${rb_text#*//}
+        rb_staging_prefix=${rb_text%%//*}
+        rb_holding_identity=${rb_text#*//}
+        ;;
+    esac
+}
+
+# Also sets rb_held to a name of that directory that no other user can replace.
+rb_find_holding() {
+    rb_read_holding_record
     rb_held=$rb_holding
     [ "$rb_holding" != "$rb_record.files" ] || return 0
     # The name of a closed descriptor does not exist, even if another user creates the directory later.
@@ -116,13 +119,23 @@ rb_find_holding() {
 
 # Other users may be able to write to the directory that contains the holding directory. The identity alone cannot decide,
 # because some file systems number their inodes again at every mount. A directory without an identity was never used.
+# Sets rb_identity.
 rb_open_holding() {
-    if [ -d "$rb_holding" ] && command exec 6<"$rb_holding/." && rb_is_open_at 6 "$rb_holding"; then
-        if [ -n "$rb_holding_identity" ] && rb_has_identity "$rb_held/." "$rb_holding_identity" && rb_is_private "$rb_held/."; then return 0; fi
+    if [ -d "$rb_holding" ] && command exec 6<"$rb_holding/." && rb_is_open_at 6 "$rb_holding" &&
+        rb_access=$(stat -c '%i:%.9W %u %A' -- "$rb_held/."); then
+        rb_identity=${rb_access%% *}
+        if rb_is_private_access "${rb_access#* }"; then
+            if [ -n "$rb_holding_identity" ]; then rb_matches_identity "$rb_holding_identity"; else rb_is_empty "$rb_held"; fi && return 0
+        fi
         if ! rb_is_shared_directory "$rb_held/.." && ! rb_is_shared_directory "$rb_held"; then return 0; fi
-        if [ -z "$rb_holding_identity" ] && rb_is_private "$rb_held/." && [ -z "$(ls -A "$rb_held/.")" ]; then return 0; fi
     fi
     rb_stop_undo "$rb_holding is not the directory that this run created. Move that directory back"
+}
+
+rb_is_empty() { # readable-directory
+    set +f
+    set -- "$1"/* "$1"/.[!.]* "$1"/..?*
+    [ $# = 3 ] && ! rb_exists "$1" && ! rb_exists "$2" && ! rb_exists "$3"
 }
 
 # Creates a private holding directory that a rename can reach from the working directory. Only a rename keeps hard links
@@ -163,7 +176,6 @@ rb_create_holding() {
     (rb_enter_physical_directory "$rb_top" || rb_fail_because_replaced "$rb_top"; mkdir -m 700 -- "./${rb_holding##*/}") || return
     rb_held=/proc/self/fd/6 rb_holding_identity=
     rb_open_holding
-    rb_read_identity "$rb_held/."
     printf '%s' "$rb_identity" >>"$rb_record.holding"
 }
 
@@ -537,7 +549,7 @@ rb_ensure_directory() { # record path mode uid gid update|keep
 
 rb_set_up_new_directory() { # mode uid gid
     [ -n "$1$2$3" ] || return 0
-    if rb_is_link "$rb_pinned" || [ ! -d "$rb_pinned" ] || [ -n "$(ls -A "$rb_pinned")" ]; then
+    if rb_is_link "$rb_pinned" || [ ! -d "$rb_pinned" ] || ! rb_is_empty "$rb_pinned"; then
         rb_fail_because_replaced "$rb_path"
     fi
     rb_apply_attributes_to_new_path "$rb_pinned" "$@"
@@ -1049,6 +1061,7 @@ rb_sync_copies() { # holding-directory...
 rb_delete_retained_secrets() { # secret-path...
     for rb_item; do
         case $rb_item/ in "$rb_path"/*) ;; *) continue ;; esac
+        rb_find_holding
         cd -P -- "$rb_holding" 2>/dev/null || return 0
         # A full disk must not keep the secret. Without this file, a revert refuses.
         printf intermediate >"$rb_record.deleted" || :
@@ -1059,6 +1072,7 @@ rb_delete_retained_secrets() { # secret-path...
 
 # Deletes the retained file if rb_path has ended up with the same content, because that content is secret.
 rb_delete_duplicate_original() {
+    rb_find_holding
     rb_copy=$rb_held/original
     if [ -L "$rb_copy" ] || [ ! -f "$rb_copy" ] || [ ! -f "$rb_path" ]; then return 0; fi
     rb_compute_sha256 "$rb_path"
@@ -1079,13 +1093,14 @@ rb_archive_retained_paths() { # record...
     for rb_each in $rb_numbers; do
         rb_record=$rb_run/path-$rb_each
         rb_read_path_record || continue
-        rb_find_holding
+        rb_read_holding_record
         if [ "$rb_holding" != "$rb_record.files" ] && ! rb_is_on_recorded_mount; then
             rb_left="$rb_left, $rb_holding"
             continue
         fi
         case ${rb_details%% *}:$rb_extra in created:/* | replaced:/*)
             # The original stays in its working directory, and is not copied to another file system.
+            rb_find_holding
             rb_remove_second_name "$rb_extra"
             rb_staging_prefix=
             rb_delete_record
