@@ -239,13 +239,10 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             fields.put(stream, RESULT + "." + stream);
             fields.put(stream + "_lines", RESULT + "." + stream + ".splitlines()");
         }
-        var skipCheck = Optional.of(createReadAction(
-                        "check whether " + (creates + " " + removes).strip() + " exists",
-                        directory,
-                        "creates",
-                        creates,
-                        removes))
-                .filter(_ -> !(creates + removes).isEmpty());
+        var skipCheck = Optional.of((creates + " " + removes).strip())
+                .filter(_ -> !(creates + removes).isEmpty())
+                .map(paths ->
+                        createReadAction("check whether " + paths + " exists", directory, "creates", creates, removes));
         return new Outcome.Command(action, preview, true, fields, Map.of(), skipCheck);
     }
 
