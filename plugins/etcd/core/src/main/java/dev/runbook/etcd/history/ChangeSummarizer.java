@@ -286,8 +286,8 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
                 .findFirst()
                 .or(() -> groups.reversed().stream()
                         .limit(detail == Detail.ALL ? 0 : OPEN_GROUPS)
-                        .filter(earlier -> earlier.canHaveSameClient(next)
-                                && isWithin(MAX_PAUSE, earlier.findStartOfPause(next), change))
+                        .filter(earlier -> isWithin(MAX_PAUSE, earlier.findStartOfPause(next), change)
+                                && earlier.canHaveSameClient(next))
                         .findFirst()
                         .filter(earlier -> !earlier.isSupersededBy(next)))
                 .orElseGet(() -> new ChangeGroup(next, false));
