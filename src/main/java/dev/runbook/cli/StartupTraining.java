@@ -38,24 +38,19 @@ public final class StartupTraining {
           hosts: {a: {ansible_host: a.invalid}, b: {ansible_host: b.invalid}}
         """;
 
-    private static final String RUNBOOK = """
-        name: Training
-        hosts: all
-        inputs:
-          directory: {type: string, description: Where to write}
-          release: {type: string, description: What to write}
-        vars:
-          app: '{{ inputs.directory }}/{{ inventory_hostname }}'
-        steps:
-          - serial: 1
-            block:
-              - file: {path: '{{ app }}', state: directory, mode: '0755'}
-              - template: {src: app.tmpl, dest: '{{ app }}/app.conf', mode: '0644'}
-              - copy: {src: app.tmpl, dest: '{{ app }}/copy.conf'}
-              - command: {argv: ['true'], undo: ['true']}
-                when: inputs.release == "first"
-              - command: {argv: [echo, ready], read_only: true}
-              - checkpoint:
+    private static final String PLAYBOOK = """
+        - hosts: all
+          serial: 1
+          vars:
+            app: '{{ directory }}/{{ inventory_hostname }}'
+          tasks:
+            - file: {path: '{{ app }}', state: directory, mode: '0755'}
+            - template: {src: app.j2, dest: '{{ app }}/app.conf', mode: '0644'}
+            - copy: {src: app.j2, dest: '{{ app }}/{{ item }}.conf'}
+              loop: [copy]
+              when: release == 'first'
+            - command: {argv: [echo, ready]}
+              changed_when: false
         """;
 
     private StartupTraining() {}
@@ -63,6 +58,7 @@ public final class StartupTraining {
     public static void main(String[] arguments) throws IOException, UsageException {
         loadListedClasses();
         requireSuccess(Main.executeCommandLine("demo", "--simulate"));
+        requireSuccess(Main.executeCommandLine("doctor", "-i", "simulated", "--duration", "2s"));
         Main.buildCommandLine("apply").parseArgs("apply", "restore", "-i", "simulated", "-e", "name=value", "--yes");
         try (var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
             // The runs create the files, change them, and find them unchanged.
@@ -87,10 +83,9 @@ public final class StartupTraining {
     }
 
     private static void applyToLocalShells(Path directory, String release) throws IOException, UsageException {
-        Files.writeString(
-                directory.resolve("app.tmpl"), "host = {{ inventory_hostname }}\nrelease = {{ inputs.release }}\n");
+        Files.writeString(directory.resolve("app.j2"), "host = {{ inventory_hostname }}\nrelease = {{ release }}\n");
         var request = RunbookTargetOptions.buildRequest(
-                Files.writeString(directory.resolve("runbook.yml"), RUNBOOK),
+                Files.writeString(directory.resolve("site.yml"), PLAYBOOK),
                 List.of(Files.writeString(directory.resolve("inventory.yml"), INVENTORY)),
                 List.of("directory=" + directory, "release=" + release),
                 Optional.empty(),

@@ -36,7 +36,7 @@ public record PrometheusMetrics(Map<String, List<MetricSample>> samples) {
 
     private static double parseNumber(String text) {
         try {
-            return Double.parseDouble(text.replaceFirst("^([+-]?)Inf$", "$1Infinity"));
+            return Double.parseDouble(text.endsWith("Inf") ? text + "inity" : text);
         } catch (NumberFormatException notANumber) {
             return Double.NaN;
         }

@@ -135,6 +135,8 @@ doctor_extend_path() {
 doctor_run_kubectl() { # seconds argument...
     doctor_seconds=$1
     shift
+    # A quarter of kubectl's start is garbage collection. A raw response is streamed, so it needs no memory.
+    case $* in *--raw*) export GOGC=400 GOMAXPROCS=1 ;; esac
     timeout -k 1 $((doctor_seconds + 3)) kubectl --cache-dir=/dev/null "--request-timeout=${doctor_seconds}s" "$@" 3<&- 4>&- 9>&-
 }
 
