@@ -1065,7 +1065,14 @@ rb_delete_retained_secrets() { # secret-path...
         cd -P -- "$rb_holding" 2>/dev/null || return 0
         # A full disk must not keep the secret. Without this file, a revert refuses.
         printf intermediate >"$rb_record.deleted" || :
-        (if rb_enter_recorded_parent "$PWD/original${rb_item#"$rb_path"}" && [ -f "$rb_leaf" ]; then rm -f -- "$rb_leaf"; fi)
+        (
+            set -- "original${rb_item#"$rb_path"}"
+            rb_enter_recorded_parent "$PWD/$1" && [ -f "$rb_leaf" ] || exit 0
+            # Another user may have given the name of the holding directory to another one.
+            # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+            [ "$rb_leaf" -ef "$rb_held/$1" ] || rb_fail_because_replaced "$rb_holding"
+            rm -f -- "$rb_leaf"
+        )
         cd /
     done
 }
