@@ -4,10 +4,12 @@ import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
+import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.formats.io.Resources;
 import dev.runbook.formats.io.TemporaryDirectory;
+import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;
 import dev.runbook.transport.Node;
@@ -21,7 +23,9 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The workload from which the JVM records the startup cache ({@code -XX:AOTCacheOutput}). It runs during a build or an
@@ -40,6 +44,7 @@ public final class StartupTraining {
 
     private static final String PLAYBOOK = """
         - hosts: all
+          gather_facts: false
           serial: 1
           vars:
             app: '{{ directory }}/{{ inventory_hostname }}'
@@ -58,7 +63,10 @@ public final class StartupTraining {
     public static void main(String[] arguments) throws IOException, UsageException {
         loadListedClasses();
         requireSuccess(Main.executeCommandLine("demo", "--simulate"));
-        requireSuccess(Main.executeCommandLine("doctor", "-i", "simulated", "--duration", "2s"));
+        // The name "simulated" could be a file of another user in the working directory.
+        var simulated = ShippedFileLocator.installationDirectory().resolve("inventory/simulated.yml");
+        // The user's own settings may make doctor fail, which only leaves its classes out of the cache.
+        var _ = Main.executeCommandLine("doctor", "-i", simulated.toString(), "--duration", "2s");
         Main.buildCommandLine("apply").parseArgs("apply", "restore", "-i", "simulated", "-e", "name=value", "--yes");
         try (var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
             // The runs create the files, change them, and find them unchanged.
@@ -84,12 +92,15 @@ public final class StartupTraining {
 
     private static void applyToLocalShells(Path directory, String release) throws IOException, UsageException {
         Files.writeString(directory.resolve("app.j2"), "host = {{ inventory_hostname }}\nrelease = {{ release }}\n");
-        var request = RunbookTargetOptions.buildRequest(
+        // The user's settings for Ansible could make the playbook fail.
+        var settings = Files.writeString(directory.resolve("ansible.cfg"), "");
+        var request = new RunbookLoadRequest(
                 Files.writeString(directory.resolve("site.yml"), PLAYBOOK),
                 List.of(Files.writeString(directory.resolve("inventory.yml"), INVENTORY)),
-                List.of("directory=" + directory, "release=" + release),
+                RunbookTargetOptions.toInputArguments(List.of("directory=" + directory, "release=" + release)),
                 Optional.empty(),
-                List.of());
+                Set.of(),
+                RunbookTargetOptions.readProcessEnvironment().with(Map.of("ANSIBLE_CONFIG", settings.toString())));
         var factory = new NodeFactory(SshSettings.defaults(directory), ShellSettings.defaults());
         var workflow = new ApplyWorkflow(
                 ReportCollector.none(Terminal.forCurrentProcess(new OutputOptions()), Clock.systemUTC()),
