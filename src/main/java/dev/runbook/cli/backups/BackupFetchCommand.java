@@ -6,6 +6,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.model.BackupTarget;
+import dev.runbook.formats.io.DurableFile;
 import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.reporting.json.BackupJsonOutput;
 import dev.runbook.runner.DecryptedFileCleaner;
@@ -126,7 +127,7 @@ final class BackupFetchCommand implements Callable<Integer> {
                 .createTemporaryDirectoryIn(parent, Terminal::printWarningAtExit)) {
             var file = scratch.path().resolve("content");
             content.writeTo(file);
-            Files.move(file, target);
+            DurableFile.publish(file, target);
         } catch (FileSystemException e) {
             throw new UsageException(
                     "cannot write " + target + " (" + e + "); choose a path that the current user can write to");

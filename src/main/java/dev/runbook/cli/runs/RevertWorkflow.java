@@ -6,6 +6,7 @@ import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
+import dev.runbook.formats.io.DurableFile;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.recovery.EtcdRecoveryStrategy;
 import dev.runbook.recovery.EtcdRevertMethod;
@@ -17,7 +18,6 @@ import dev.runbook.transport.shell.script.ShellQuoter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -120,7 +120,7 @@ record RevertWorkflow(
             suggestOtherSources(code, reversal, earlier);
             return code;
         }
-        Files.move(salvaged, snapshot, StandardCopyOption.REPLACE_EXISTING);
+        DurableFile.replace(salvaged, snapshot);
         terminal.println("");
         code = applyRestore(reversal, reversal.buildRestoreRequest(snapshot));
         if (code == ExitCode.DONE) {

@@ -6,9 +6,11 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.LocalHostInventory;
+import dev.runbook.cli.testing.SampleStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -72,6 +74,40 @@ class IntentBeforeActionTest {
         }
     }
 
+    /** A command that reports a saved file may be followed by the deletion of the older copies. */
+    @Test
+    void syncsSavedFileAndItsName() throws Exception {
+        var inventory = LocalHostInventory.create(directory);
+        Files.writeString(directory.resolve("disk/data"), "content");
+        var runbook = Files.writeString(
+                directory.resolve("runbook.yml"), "{hosts: all, steps: [fetch: {src: /var/lib/data, dest: saved}]}");
+        var store = SampleStore.create(directory);
+        var backup = store.directory() + "/" + store.add(Instant.now(), "namespace");
+
+        assertPublished(
+                trace(ExitCode.DONE, "apply", runbook.toString(), "-i", inventory.toString(), "--yes"),
+                "/saved/a/var/lib");
+        // The result of a check is written to the store in the same way as a backup.
+        assertPublished(
+                trace(
+                        ExitCode.DONE,
+                        "backups",
+                        "verify",
+                        backup,
+                        "--identity",
+                        store.identity().toString()),
+                "/backups/prod");
+    }
+
+    /** Asserts that a file in a directory is synced, then gets its final name, and that the directory is synced next. */
+    private static void assertPublished(List<String> calls, String parent) {
+        int content = indexOf(calls, 0, "^fsync\\(\\d+<[^>]*" + parent + "/[^/>]+>.*= 0");
+        int name = indexOf(calls, content, "^link.*" + parent + "/.*= 0");
+        assertThat(calls.subList(name, calls.size()))
+                .withFailMessage("the directory is not synced after %s", calls.get(name))
+                .anyMatch(call -> call.matches("fsync\\(\\d+<[^>]*" + parent + ">.*= 0"));
+    }
+
     /** Asserts that the calls write a text to a file and then sync that file. */
     private static void assertSynced(List<String> calls, String file, String text) {
         int write = indexOf(calls, 0, "^write\\(\\d+<[^>]*" + file + ">.*" + text);
@@ -88,13 +124,17 @@ class IntentBeforeActionTest {
                 .orElseThrow(() -> new AssertionError("this system call is missing or too late: " + regex));
     }
 
-    /** Returns the system calls of a run and its rollback, in the order in which they completed. */
     private List<String> traceRun() throws IOException {
         var inventory = LocalHostInventory.create(directory);
         for (var existing : List.of("target-0", "target-2", "target-3")) {
             Files.writeString(directory.resolve("disk").resolve(existing), "original");
         }
         var runbook = Files.writeString(directory.resolve("runbook.yml"), RUNBOOK);
+        return trace(ExitCode.ROLLED_BACK, "apply", runbook.toString(), "-i", inventory.toString(), "--yes");
+    }
+
+    /** Returns the system calls of a command, in the order in which they completed. */
+    private List<String> trace(ExitCode expected, String... arguments) throws IOException {
         var trace = directory.resolve("trace");
         new CliRunner(directory.resolve("state"))
                 .runUnder(
@@ -107,8 +147,8 @@ class IntentBeforeActionTest {
                                 trace.toString(),
                                 "-e",
                                 "trace=/^(write|f(data)?sync|" + CHANGES + ")"),
-                        List.of("apply", runbook.toString(), "-i", inventory.toString(), "--yes"))
-                .expect(ExitCode.ROLLED_BACK);
+                        List.of(arguments))
+                .expect(expected);
         var calls = new ArrayList<String>();
         var unfinished = new HashMap<String, String>();
         CALL.matcher(Files.readString(trace)).results().forEach(line -> {

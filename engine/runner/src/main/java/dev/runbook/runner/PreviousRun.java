@@ -3,6 +3,7 @@ package dev.runbook.runner;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.formats.catalog.Catalog;
+import dev.runbook.formats.io.DurableFile;
 import dev.runbook.formats.text.Secrets;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.reports.FollowUpCommandSuggester;
@@ -22,7 +23,6 @@ import dev.runbook.transport.OnlyCopyMarker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -132,7 +132,7 @@ public final class PreviousRun {
                 adaptToThisMachine(
                         store, id, completed, untrustedPlanDigest, began.call().inventories(), files));
         store.recordUntrustedPlanDigest(id, untrustedPlanDigest);
-        Files.move(next, journal, StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.replace(next, journal);
     }
 
     private static void writeJournal(Path path, List<RunEvent> events) throws IOException {

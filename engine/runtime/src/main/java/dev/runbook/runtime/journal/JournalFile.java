@@ -1,6 +1,7 @@
 package dev.runbook.runtime.journal;
 
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.formats.io.DurableFile;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,9 +40,7 @@ public final class JournalFile implements RunJournal, AutoCloseable {
     public static JournalFile open(Path path) throws IOException {
         if (!Files.exists(path)) {
             Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            try (var directory = FileChannel.open(path.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-                directory.force(true);
-            }
+            DurableFile.syncParent(path);
         }
         // Refuse to open a corrupt journal, because appending would discard every record after the corrupt line.
         var intactBytes = readLines(path).intactBytes();

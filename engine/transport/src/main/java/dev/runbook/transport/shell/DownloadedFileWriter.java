@@ -2,16 +2,15 @@ package dev.runbook.transport.shell;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Sha256;
+import dev.runbook.formats.io.DurableFile;
 import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.transport.LargeFileCopier;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.util.HexFormat;
@@ -33,21 +32,6 @@ public final class DownloadedFileWriter {
                 Optional.ofNullable(file.toAbsolutePath().getParent()).orElseThrow(), OwnerOnly.DIRECTORY);
     }
 
-    /** Syncs a completely downloaded file to disk and gives it its final name. Fails if the target already exists. */
-    static void moveIntoPlace(Path part, Path target) throws IOException {
-        syncToDisk(part, StandardOpenOption.WRITE);
-        try {
-            // Unlike a rename, creating a link never overwrites an existing file.
-            Files.createLink(target, part);
-        } catch (UnsupportedOperationException | FileSystemException noLinks) {
-            // FAT and some network shares have no hard links. Files.move also rejects an existing target, but its check
-            // and the rename are not atomic.
-            Files.move(part, target);
-            return;
-        }
-        Files.delete(part);
-    }
-
     @FunctionalInterface
     public interface ContentWriter<E extends Exception> {
         void writeTo(OutputStream file) throws IOException, NodeUnreachableException, E;
@@ -62,17 +46,9 @@ public final class DownloadedFileWriter {
             try (var file = createPrivateFile(part)) {
                 content.writeTo(file);
             }
-            syncToDisk(part, StandardOpenOption.WRITE);
-            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
-            syncToDisk(Optional.ofNullable(target.toAbsolutePath().getParent()).orElseThrow(), StandardOpenOption.READ);
+            DurableFile.replace(part, target);
         } finally {
             Files.deleteIfExists(part);
-        }
-    }
-
-    private static void syncToDisk(Path path, StandardOpenOption access) throws IOException {
-        try (var channel = FileChannel.open(path, access)) {
-            channel.force(true);
         }
     }
 

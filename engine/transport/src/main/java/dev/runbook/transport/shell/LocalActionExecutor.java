@@ -9,6 +9,7 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.formats.crypto.DecodingStreams;
+import dev.runbook.formats.io.DurableFile;
 import dev.runbook.transport.shell.TaskWatchdog.TaskStoppedException;
 import dev.runbook.transport.shell.result.ActionResultParser;
 import dev.runbook.transport.shell.result.FileChecksum;
@@ -154,7 +155,7 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
             if (failure.isPresent()) {
                 return ActionResultParser.createFailedResult(failure.get(), watch);
             }
-            DownloadedFileWriter.moveIntoPlace(part, target);
+            DurableFile.publish(part, target);
             return new ActionResult.SuccessResult(watch.elapsed());
         } catch (FileAlreadyExistsException e) {
             return createTargetExistsResult(target, watch);

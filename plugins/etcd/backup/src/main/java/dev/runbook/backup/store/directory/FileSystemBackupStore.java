@@ -6,6 +6,7 @@ import dev.runbook.backup.store.BackupStoreException.FailureKind;
 import dev.runbook.backup.store.ObjectNameValidator;
 import dev.runbook.backup.store.ObjectUpload;
 import dev.runbook.backup.store.StoredObject;
+import dev.runbook.formats.io.DurableFile;
 import dev.runbook.formats.io.OwnerOnly;
 import java.io.IOException;
 import java.io.InputStream;
@@ -94,7 +95,7 @@ public final class FileSystemBackupStore implements BackupStore {
         var file = resolveFile(name);
         try {
             if (Files.deleteIfExists(file)) {
-                FileSystemUpload.syncDirectory(file.resolveSibling("."));
+                DurableFile.syncParent(file);
             }
         } catch (IOException e) {
             throw translateError("cannot delete " + file, e);
@@ -133,7 +134,7 @@ public final class FileSystemBackupStore implements BackupStore {
         }
         Files.createDirectories(file.resolveSibling("."), OwnerOnly.DIRECTORY);
         for (var directory : missing) {
-            FileSystemUpload.syncDirectory(directory.resolveSibling("."));
+            DurableFile.syncParent(directory);
         }
     }
 

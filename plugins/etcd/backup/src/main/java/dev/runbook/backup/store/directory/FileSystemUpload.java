@@ -3,13 +3,13 @@ package dev.runbook.backup.store.directory;
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.ObjectUpload;
 import dev.runbook.formats.io.BulkOutputStream;
+import dev.runbook.formats.io.DurableFile;
 import dev.runbook.formats.io.OwnerOnly;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -54,38 +54,12 @@ final class FileSystemUpload implements ObjectUpload {
     @Override
     public void publish() throws BackupStoreException {
         try {
-            channel.force(true);
             channel.close();
-            publishWithoutReplacing();
-            syncDirectory(file.resolveSibling("."));
+            DurableFile.publish(partialFile, file);
+        } catch (FileAlreadyExistsException e) {
+            throw BackupStoreException.forExistingObject(file);
         } catch (IOException e) {
             throw FileSystemBackupStore.translateError("cannot write " + file, e);
-        }
-    }
-
-    /** Gives the uploaded file its final name with a hard link. Unlike a rename, a link fails if the name exists. */
-    private void publishWithoutReplacing() throws IOException {
-        try {
-            Files.createLink(file, partialFile);
-        } catch (FileAlreadyExistsException e) {
-            // On a network share, the link may have been created even though the response was lost.
-            if (!Files.isSameFile(file, partialFile)) {
-                throw BackupStoreException.forExistingObject(file);
-            }
-        } catch (UnsupportedOperationException | FileSystemException noLinks) {
-            // FAT and some network shares do not support hard links, so fall back to a non-atomic check and rename.
-            if (Files.exists(file)) {
-                throw BackupStoreException.forExistingObject(file);
-            }
-            Files.move(partialFile, file);
-        }
-        Files.deleteIfExists(partialFile);
-    }
-
-    /** Syncs a directory, so that added and removed entries survive a crash. */
-    static void syncDirectory(Path directory) throws IOException {
-        try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

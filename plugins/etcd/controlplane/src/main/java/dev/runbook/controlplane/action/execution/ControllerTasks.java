@@ -25,6 +25,7 @@ import dev.runbook.etcd.history.KeyspaceDigest;
 import dev.runbook.etcd.snapshot.KeyspaceView;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.etcd.wal.WalTailReader;
+import dev.runbook.formats.io.DurableFile;
 import dev.runbook.formats.text.CountFormatter;
 import dev.runbook.transport.NodeSet;
 import dev.runbook.transport.shell.DownloadedFileWriter;
@@ -128,7 +129,9 @@ final class ControllerTasks {
                                         : "To accept etcd's result, pass -e allow=replay-differs"),
                         watch);
             }
-            Files.move(path, action.target());
+            if (!path.equals(action.target())) {
+                DurableFile.publish(path, action.target());
+            }
             return new ActionResult.SuccessResult(watch.elapsed());
         } catch (IOException | InvalidSnapshotException e) {
             return ActionResultParser.createFailedResult(

@@ -1,4 +1,4 @@
-package dev.runbook.transport.shell;
+package dev.runbook.formats.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class FetchedFilesTest {
+class DurableFileTest {
     @TempDir
     Path directory;
 
@@ -20,13 +20,13 @@ class FetchedFilesTest {
      * exception. The kernel that runs the test may not support FAT.
      */
     @Test
-    void movesDownloadedFileIntoPlaceWhenHardLinksAreUnsupported() throws IOException {
+    void publishesFileWhenHardLinksAreUnsupported() throws IOException {
         var part = Files.writeString(Files.createTempFile(Path.of("/dev/shm"), "fetched", ".part"), "new");
         var target = directory.resolve("fetched");
         try {
             assertThatThrownBy(() -> Files.createLink(target, part)).isExactlyInstanceOf(FileSystemException.class);
 
-            DownloadedFileWriter.moveIntoPlace(part, target);
+            DurableFile.publish(part, target);
 
             assertThat(target).hasContent("new");
             assertThat(part).doesNotExist();
@@ -40,8 +40,7 @@ class FetchedFilesTest {
         var part = Files.writeString(directory.resolve("fetched.part"), "new");
         var target = Files.writeString(directory.resolve("fetched"), "old");
 
-        assertThatThrownBy(() -> DownloadedFileWriter.moveIntoPlace(part, target))
-                .isInstanceOf(FileAlreadyExistsException.class);
+        assertThatThrownBy(() -> DurableFile.publish(part, target)).isInstanceOf(FileAlreadyExistsException.class);
         assertThat(target).hasContent("old");
     }
 }

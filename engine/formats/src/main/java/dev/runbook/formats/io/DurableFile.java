@@ -1,0 +1,52 @@
+package dev.runbook.formats.io;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+
+/** Gives a complete temporary file its final name, so that both its content and that name survive a power failure. */
+public final class DurableFile {
+    private DurableFile() {}
+
+    /**
+     * Moves a file to another name, which must be unused.
+     *
+     * @throws FileAlreadyExistsException if the target exists. Both files are then unchanged.
+     */
+    public static void publish(Path part, Path target) throws IOException {
+        sync(part, StandardOpenOption.WRITE);
+        try {
+            // Unlike a rename, a link never overwrites an existing file.
+            Files.createLink(target, part);
+        } catch (UnsupportedOperationException | FileSystemException noLink) {
+            // FAT and some network shares have no hard links. Files.move also rejects an existing target, although not
+            // atomically. It accepts a link that a network share has created, but whose response was lost.
+            Files.move(part, target);
+        }
+        Files.deleteIfExists(part);
+        syncParent(target);
+    }
+
+    /** Moves a file to a name on the same file system, and atomically replaces any file there. */
+    public static void replace(Path part, Path target) throws IOException {
+        sync(part, StandardOpenOption.WRITE);
+        Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+        syncParent(target);
+    }
+
+    /** Syncs the directory in which a path has been created or deleted. */
+    public static void syncParent(Path path) throws IOException {
+        sync(path.toAbsolutePath().resolveSibling("."), StandardOpenOption.READ);
+    }
+
+    private static void sync(Path path, StandardOpenOption access) throws IOException {
+        try (var channel = FileChannel.open(path, access)) {
+            channel.force(true);
+        }
+    }
+}
