@@ -75,11 +75,13 @@ jobs:
           mkdir etcd
           tar -xzf "$ARCHIVE" --strip-components=1 -C etcd
       - name: Back up, restore, roll back and recover the quorum on Debian
+        env:
+          VERSION: ${{ matrix.version }}
         run: >
-          docker run --rm --init --privileged --cgroupns=host --env CI=true
+          docker run --rm --init --privileged --cgroupns=host --env CI=true --env VERSION
           --volume "$RUNNER_TEMP/etcd:/opt/etcd:ro" --env FLEET_ETCD_BINARIES=/opt/etcd
           --volume /var/lib/docker --volume "$PWD:/runbook" --workdir /runbook
-          debian:13 sh -c 'chown -R root: . && ./test --thorough etcd-versions -Dversions=external-trixie'
+          debian:13 sh -c 'chown -R root: . && ./test --thorough etcd-versions -Dversions=external-trixie "-Detcd.version=${VERSION#v}"'
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

@@ -6,12 +6,17 @@ import dev.runbook.fleet.ParallelTasks;
 import dev.runbook.fleet.Poller;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterNode;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A client that writes numbered keys, and the record of the writes that the cluster has acknowledged. The client uses
@@ -36,7 +41,9 @@ final class WriteLedger {
                 n=0
                 while sleep 0.3; do
                     n=$((n + 1))
-                    if put "$n"; then echo "$n" >>%2$s; fi
+                    if response=$(put "$n"); then
+                        echo "$n $(echo "$response" | sed -n 's/.*"cluster_id":"\\([0-9]*\\)".*/\\1/p')" >>%2$s
+                    fi
                 done
                 END
                 : >%2$s
@@ -51,8 +58,9 @@ final class WriteLedger {
                 cd /etc/etcd/pki
                 put() {
                     for member in %s; do
-                        curl -sf -m 5 -o /dev/null --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key \\
-                            -d "{\\"key\\":\\"$(printf "/ledger/$1" | base64)\\",\\"value\\":\\"MQ==\\"}" "https://$member:2379/v3/kv/put" && return
+                        curl -sf -m 5 --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key \\
+                            -d "{\\"key\\":\\"$(printf "/ledger/$1" | base64)\\",\\"value\\":\\"$(printf "value-$1." | base64)\\"}" \\
+                            "https://$member:2379/v3/kv/put" && return
                     done
                 }
                 """.formatted(addresses));
@@ -67,7 +75,8 @@ final class WriteLedger {
                 sed -n 's/^ *client-.*-data: //p' /etc/kubernetes/admin.conf | base64 -d >/run/ledger.pem
                 put() {
                     for server in %s; do
-                        curl -skf -m 5 -o /dev/null --cert /run/ledger.pem --json "{\\"metadata\\":{\\"name\\":\\"%s$1\\"}}" \\
+                        curl -skf -m 5 -o /dev/null --cert /run/ledger.pem \\
+                            --json "{\\"metadata\\":{\\"name\\":\\"%s$1\\"},\\"data\\":{\\"n\\":\\"value-$1.\\"}}" \\
                             "https://$server:6443/api/v1/namespaces/default/configmaps" && return
                     done
                 }
@@ -87,12 +96,18 @@ final class WriteLedger {
 
     /** Returns the numbers of the acknowledged writes, except those that a restore has discarded. */
     NavigableSet<Long> readAcknowledged() {
+        var numbers = new TreeSet<>(readClusterIds().keySet());
+        numbers.removeAll(discarded);
+        return numbers;
+    }
+
+    /** Returns the ID of the cluster that acknowledged each write. An API server does not reveal it. */
+    private Map<Long, String> readClusterIds() {
         return host.exec("cat " + LOG)
                 .requireSuccess("read the acknowledged writes")
                 .lines()
-                .map(Long::valueOf)
-                .filter(number -> !discarded.contains(number))
-                .collect(Collectors.toCollection(TreeSet::new));
+                .map(line -> line.split(" ", 2))
+                .collect(Collectors.toMap(fields -> Long.valueOf(fields[0]), fields -> fields[fields.length - 1]));
     }
 
     /** Asserts that the cluster accepts writes, and that every member has each acknowledged write and no discarded one. */
@@ -128,16 +143,28 @@ final class WriteLedger {
                 .contains(firstLost, lastLost)
                 .allMatch(number -> number > kept && number < resumed)
                 .isEqualTo(acknowledged.subSet(missing.first(), true, missing.last(), true));
+        var clusters = readClusterIds();
+        assertThat(missing.stream().map(clusters::get))
+                .as("the clusters that acknowledged those writes, which must not include the restored one")
+                .doesNotContain(clusters.get(resumed));
         discarded.addAll(missing);
     }
 
-    /** Returns the numbers of the writes that a member has. */
+    /** Returns the numbers of the writes that a member has, and asserts that each has its value. */
     Set<Long> readStored(TestCluster fleet, TestClusterNode member) {
-        return fleet.runEtcdctl(member, "get", prefix, "--prefix", "--keys-only")
-                .requireSuccess("list the keys of " + member.name())
-                .lines()
-                .filter(key -> !key.isEmpty())
-                .map(key -> Long.valueOf(key.substring(prefix.length())))
-                .collect(Collectors.toSet());
+        var response = fleet.runEtcdctl(member, "get", prefix, "--prefix", "-w", "json")
+                .requireSuccess("read the keys of " + member.name());
+        var numbers = new TreeSet<Long>();
+        for (var entry : JsonMapper.shared().readTree(response).path("kvs")) {
+            var key = decode(entry.path("key"));
+            long number = Long.parseLong(key.substring(prefix.length()));
+            assertThat(decode(entry.path("value"))).as("%s on %s", key, member).contains("value-" + number + ".");
+            numbers.add(number);
+        }
+        return numbers;
+    }
+
+    private static String decode(JsonNode base64) {
+        return new String(Base64.getDecoder().decode(base64.asString("")), StandardCharsets.ISO_8859_1);
     }
 }

@@ -32,13 +32,15 @@ public final class QuorumLoss {
     public static void assertAcknowledgedWritesAreRestored(ControlPlane members, CliRunner program, Path directory) {
         members.awaitHealthy();
         var nodes = members.fleet().nodes();
+        var committed = writeKeys(members, nodes.getFirst(), "committed");
         nodes.forEach(node -> runOn(node, KEEPS_WRITES_IN_LOG + "; systemctl restart --no-block etcd"));
         members.awaitHealthy();
 
         var lost = nodes.get(0);
         var upToDate = nodes.get(1);
         var lagging = nodes.get(2);
-        var acknowledged = new ArrayList<>(writeKeys(members, upToDate, "early"));
+        var acknowledged = new ArrayList<>(committed);
+        acknowledged.addAll(writeKeys(members, upToDate, "early"));
         kill(lagging);
         acknowledged.addAll(writeKeys(members, upToDate, "late"));
         kill(lost);
@@ -68,6 +70,7 @@ public final class QuorumLoss {
         System.out.println("the database alone lacks " + missingKeys.size() + " of " + acknowledged.size()
                 + " acknowledged writes");
         assertThat(missingKeys).isNotEmpty();
+        assertThat(inDatabase).contains(committed);
 
         var arguments = new ArrayList<>(List.of(
                 "apply", CliRunner.shippedRunbook("restore-lost-quorum.yml").toString(), "-y"));

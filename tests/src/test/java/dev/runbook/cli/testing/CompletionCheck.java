@@ -2,6 +2,7 @@ package dev.runbook.cli.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.runner.RunIdentityGenerator;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ public final class CompletionCheck implements InvocationInterceptor {
                         .toList());
     }
 
-    /** Returns the runbook file of each successful run, by the directory of the run. */
+    /** Returns the runbook file of each successful run on real hosts, by the directory of the run. */
     private static Map<Path, Path> findCompletedRuns(CliRunner program) throws IOException {
         var completed = new HashMap<Path, Path>();
         var runs = program.state().resolve("runs");
@@ -51,7 +52,9 @@ public final class CompletionCheck implements InvocationInterceptor {
         try (var directories = Files.newDirectoryStream(runs, run -> Files.exists(run.resolve("journal.jsonl")))) {
             for (var run : directories) {
                 var records = Files.readAllLines(run.resolve("journal.jsonl"));
-                if (parse(records.getLast()).path("ending").asString("").equals("SUCCEEDED")) {
+                if (parse(records.getLast()).path("ending").asString("").equals("SUCCEEDED")
+                        && !RunIdentityGenerator.isSimulatedRunId(
+                                run.getFileName().toString())) {
                     var file = parse(records.getFirst()).at("/call/runbookFile").asString();
                     completed.put(run, Path.of(file).normalize());
                 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests four scenarios on every control plane topology with every etcd version: a backup, a restore, a restore that
  * fails after switching to the restored data, and quorum loss. {@code -Dversions=stacked-forky} selects one combination
- * of topology and version.
+ * of topology and version. With {@code FLEET_ETCD_BINARIES}, {@code -Detcd.version=3.6.14} names the expected version.
  */
 @Tag("fleet")
 @Tag("kubernetes")
@@ -80,6 +80,12 @@ class EveryVersionTest {
         var members = kind.start(etcd);
         try (var _ = members.fleet()) {
             members.awaitHealthy();
+            for (var node : members.fleet().nodes()) {
+                assertThat(members.fleet()
+                                .runEtcdctl(node, "endpoint", "status")
+                                .requireSuccess("read the version of " + node.name()))
+                        .contains(", " + System.getProperty("etcd.version", etcd.etcdVersion()) + ", ");
+            }
             var program = new CliRunner(directory.resolve("state"));
             var before = members.writeUniqueObject("before");
             var snapshot = members.backUp(program, directory.resolve("backup.db"), LoginAccount.OPS);
