@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -36,6 +37,15 @@ class BuildRulesTest {
                 .isEmpty();
         assertThat(listed.stream().filter(name -> !thorough.contains(name)))
                 .as("classes without thorough tests that must be removed from tests/thorough-parts.txt")
+                .isEmpty();
+    }
+
+    /** A condition skips its test only on some machines, where it then fails the suite. */
+    @Test
+    void selectsTestsOnlyByTags() throws IOException {
+        assertThat(readTestSources().entrySet())
+                .filteredOn(source -> source.getValue().contains("import org.junit.jupiter.api." + "condition."))
+                .extracting(Map.Entry::getKey)
                 .isEmpty();
     }
 
@@ -79,8 +89,7 @@ class BuildRulesTest {
         return names;
     }
 
-    /** Returns the concrete classes that have the tag on the class or on a method, or inherit it. */
-    private static Set<String> findThoroughClasses() throws IOException {
+    private static Map<Path, String> readTestSources() throws IOException {
         var sources = new TreeMap<Path, String>();
         for (var module : listModules(CliRunner.home())) {
             var root = module.resolve("src/test/java");
@@ -92,6 +101,12 @@ class BuildRulesTest {
                 }
             }
         }
+        return sources;
+    }
+
+    /** Returns the concrete classes that have the tag on the class or on a method, or inherit it. */
+    private static Set<String> findThoroughClasses() throws IOException {
+        var sources = readTestSources();
         var tagged = new TreeSet<String>();
         var concrete = new TreeSet<String>();
         for (int known = -1; known != tagged.size(); ) {

@@ -9,9 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIf;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -200,7 +199,7 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    @Tag("root")
     void setsEnvironmentOnlyAfterTheSwitchToAnotherUser() throws Exception {
         succeed(PLAY + """
                     - shell: echo "$(id -un) $VALUE"; grep -c RUNBOOK_ENV /proc/$$/environ; true
@@ -215,7 +214,7 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    @Tag("root")
     void givesFactsTheUserOfThePlayThatGatheredThem() throws Exception {
         succeed("""
                 - {hosts: a, become: true, become_user: daemon}
@@ -254,17 +253,13 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
-    @DisabledIf("hasSelinux")
     void expandsTildeAndIgnoresLabelsWithoutSelinux() throws Exception {
         var path = "~/" + Path.of(System.getenv("HOME")).toRealPath().relativize(directory.resolve("x"));
+        var label = Files.exists(Path.of("/sys/fs/selinux/enforce")) ? "" : ", setype: etc_t";
 
-        succeed(PLAY + "    - copy: {content: x, dest: '" + path + "', setype: etc_t}");
+        succeed(PLAY + "    - copy: {content: x, dest: '" + path + "'" + label + "}");
 
         assertThat(directory.resolve("x")).hasContent("x");
-    }
-
-    static boolean hasSelinux() {
-        return Files.exists(Path.of("/sys/fs/selinux/enforce"));
     }
 
     @Test
