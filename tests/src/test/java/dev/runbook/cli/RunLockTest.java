@@ -6,10 +6,11 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -164,23 +165,26 @@ class RunLockTest {
 
     @Test
     void reportsUnreadableSnapshotBeforeConnecting() throws IOException {
-        var inventory = Files.writeString(
-                directory.resolve("away.ini"), "[etcd]\nm1 ansible_host=192.0.2.1\n[kube_control_plane]\nm1\n");
-        var refused = program()
-                .run(
-                        "plan",
-                        CliRunner.shippedRunbook("restore.yml").toString(),
-                        "-i",
-                        inventory.toString(),
-                        "-e",
-                        "snapshot=/nowhere/backup.db",
-                        "-e",
-                        "alow=x",
-                        "--connect-timeout",
-                        "60")
-                .expect(ExitCode.BAD_INPUT);
-        assertThat(refused.stderr()).contains("bad-snapshot", "/nowhere/backup.db", "unknown-input");
-        assertThat(refused.elapsed()).isLessThan(Duration.ofSeconds(50));
+        try (var host = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
+            host.configureBlocking(false);
+            var inventory = Files.writeString(
+                    directory.resolve("away.ini"),
+                    "[etcd]\nm1 ansible_host=127.0.0.1 ansible_port=%d\n[kube_control_plane]\nm1\n"
+                            .formatted(host.socket().getLocalPort()));
+            var refused = program()
+                    .run(
+                            "plan",
+                            CliRunner.shippedRunbook("restore.yml").toString(),
+                            "-i",
+                            inventory.toString(),
+                            "-e",
+                            "snapshot=/nowhere/backup.db",
+                            "-e",
+                            "alow=x")
+                    .expect(ExitCode.BAD_INPUT);
+            assertThat(refused.stderr()).contains("bad-snapshot", "/nowhere/backup.db", "unknown-input");
+            assertThat(host.accept()).as("a connection to the host").isNull();
+        }
     }
 
     @Test

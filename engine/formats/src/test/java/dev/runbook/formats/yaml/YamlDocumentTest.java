@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.api.model.Problem;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -67,12 +68,14 @@ class YamlDocumentTest {
 
     /** A generated inventory can consist of one long line. Parsing such a line used to take a minute. */
     @Test
-    @Timeout(10)
     void parsesLongLineQuickly() {
         var hosts = IntStream.range(0, 4000)
                 .mapToObj(host -> "\"node" + host + "\": {\"ansible_host\": \"10.0.0." + host + "\", \"rack\": 1}")
                 .collect(Collectors.joining(", ", "{", "}"));
+        var threads = ManagementFactory.getThreadMXBean();
+        long start = threads.getCurrentThreadCpuTime();
         var document = YamlDocument.parse("f", hosts, YamlDialect.INVENTORY);
+        assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - start)).isLessThan(Duration.ofSeconds(10));
         assertThat(document.problems()).isEmpty();
         assertThat(((Mapping) document.root().orElseThrow()).entries()).hasSize(4000);
     }

@@ -6,9 +6,9 @@ import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.transport.local.NamespacedHost;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -151,19 +151,18 @@ class LostHostsTest {
     @Test
     void waitsOnlyOnceForUnreachableHost() throws IOException {
         var run = new LocalHostsRun(directory, RUNBOOK, a, b);
+        var loginsBeforeRollback = new AtomicInteger();
         var outcome = run.applyUntil(event -> {
             if (event instanceof RunEvent.StepEnded(var _, var step) && step == 0) {
                 b.powerOff();
+            } else if (event instanceof RunEvent.RollbackBegan) {
+                loginsBeforeRollback.set(b.countLogins());
             }
             return false;
         });
         assertThat(outcome).hasValueSatisfying(stuck -> assertStuckOnHost(stuck, b, "no route to b"));
         assertRolledBack(a);
-        var ends = run.events().reversed().stream().map(RunEvent::at).toList();
-        var began = run.events().stream()
-                .filter(RunEvent.RollbackBegan.class::isInstance)
-                .map(RunEvent::at)
-                .findFirst();
-        assertThat(Duration.between(began.orElseThrow(), ends.getFirst())).isLessThan(LocalHostsRun.RECONNECT_TIMEOUT);
+        // The rollback and the release of the lock each try once. Another wait would try again every second.
+        assertThat(b.countLogins() - loginsBeforeRollback.get()).isLessThanOrEqualTo(2);
     }
 }

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A test host that is isolated with Linux namespaces instead of a container. The host has its own processes, a 2 MiB
@@ -42,6 +43,7 @@ public final class NamespacedHost implements AutoCloseable {
 
     private final String name;
     private final Path disk;
+    private final AtomicInteger logins = new AtomicInteger();
     private Optional<Process> hostProcess = Optional.empty();
 
     private NamespacedHost(String name, Path disk) {
@@ -136,7 +138,13 @@ public final class NamespacedHost implements AutoCloseable {
                 name, "root", new PrivilegeEscalation.NoPrivilegeEscalation(), this::login, settings);
     }
 
+    /** Returns how often a controller has tried to log in. */
+    public int countLogins() {
+        return logins.get();
+    }
+
     private HostTransport login() throws NodeUnreachableException {
+        logins.incrementAndGet();
         var first = hostProcess
                 .flatMap(running -> running.toHandle().children().findFirst())
                 .orElseThrow(() -> new NodeUnreachableException("no route to " + name, "start it"));

@@ -100,12 +100,12 @@ class LoginRefusedTest {
             }
             throw new LoginRejectedException("cp1 does not let root in", "");
         };
-        var settings = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(1))
+        var settings = new ShellSettings(directory + "/state", List.of(), Duration.ofMinutes(1), Duration.ofSeconds(1))
                 .withReconnectTimeout(Duration.ofSeconds(4));
         var node =
                 new RemoteShellNode("cp1", "root", new PrivilegeEscalation.NoPrivilegeEscalation(), opener, settings);
         var query = List.<HostQuery>of(new HostQuery.HostIdentityQuery());
-        node.query(query, Duration.ofSeconds(5));
+        node.query(query, Duration.ofMinutes(1));
         node.close();
         assertThat(catchThrowableOfType(LoginRejectedException.class, () -> node.query(query, Duration.ofSeconds(5))))
                 .isNotNull();

@@ -22,7 +22,6 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -116,7 +115,8 @@ class SshNodeTest extends ShellNodeContractTest {
         var results = execute(new TransferAction.SendFile(
                 source, directory() + "/sent", 2_000_000_000L, "0".repeat(64), fileAttributes("0600")));
         assertThat(results.getLast()).isInstanceOf(ActionResult.FailedResult.class);
-        assertThat(results.getLast().took()).isLessThan(Duration.ofSeconds(10));
+        // A complete upload would fail too, because of its checksum.
+        assertThat(results.getLast().toString()).contains("did not complete").doesNotContain("SHA-256");
         assertDone(new FileAction.CreateDirectory(directory() + "/after", fileAttributes("0700")));
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,7 @@ import net.jqwik.api.constraints.Size;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
-/** Checks that any corrupted file is either read or rejected as an invalid snapshot within seconds. */
+/** Checks that any corrupted file is either read or rejected as an invalid snapshot within seconds of CPU time. */
 class SnapshotCorruptionPropertyTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static byte[] validSnapshot = new byte[0];
@@ -69,7 +70,8 @@ class SnapshotCorruptionPropertyTest {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-        long start = System.nanoTime();
+        var threads = ManagementFactory.getThreadMXBean();
+        long start = threads.getCurrentThreadCpuTime();
         assertThatCode(() -> {
                     try (SnapshotFile opened = SnapshotFile.open(file)) {
                         opened.summarize();
@@ -79,6 +81,6 @@ class SnapshotCorruptionPropertyTest {
                 .satisfies(thrown -> assertThat(thrown == null || thrown instanceof InvalidSnapshotException)
                         .as("%s", thrown)
                         .isTrue());
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(LIMIT);
+        assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - start)).isLessThan(LIMIT);
     }
 }

@@ -12,8 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,15 +38,14 @@ class S3FaultsTest {
     void start() throws IOException {
         S3Server.useCredentials();
         server = new FaultyS3(HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0));
-        var limits = new S3RequestSettings(
-                ATTEMPTS,
-                Duration.ofMillis(10),
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(15),
-                Duration.ofSeconds(15),
-                PART);
-        store = S3Store.open("s3://backups/prod?endpoint=http://" + server.endpoint(), limits);
+        store = openStore(Duration.ofMinutes(1));
         upload("old", SMALL);
+    }
+
+    private S3Store openStore(Duration readTimeout) throws IOException {
+        var never = Duration.ofHours(1);
+        var limits = new S3RequestSettings(ATTEMPTS, Duration.ofMillis(10), readTimeout, never, never, PART);
+        return S3Store.open("s3://backups/prod?endpoint=http://" + server.endpoint(), limits);
     }
 
     @AfterEach
@@ -142,19 +139,16 @@ class S3FaultsTest {
     }
 
     @Test
-    void timesOutWhenServerNeverResponds() {
-        var end = new CountDownLatch(1);
-        server.injectFault("PUT", 99, exchange -> {
-            try {
-                return end.await(30, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                throw new IOException(e);
-            }
-        });
-        var begin = System.nanoTime();
-        assertThat(assertUploadFails(SMALL).kind()).isEqualTo(FailureKind.UNREACHABLE);
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(20));
-        end.countDown();
+    void timesOutWhenServerNeverResponds() throws IOException {
+        var end = new CompletableFuture<Boolean>();
+        server.injectFault("PUT", 99, _ -> end.join());
+        store.close();
+        store = openStore(Duration.ofSeconds(1));
+        try {
+            assertThat(assertUploadFails(SMALL).kind()).isEqualTo(FailureKind.UNREACHABLE);
+        } finally {
+            end.complete(true);
+        }
     }
 
     /** The object is larger than the socket buffers, so the client blocks in a write, which has no timeout. */

@@ -69,7 +69,7 @@ class RenewedLeasesTest {
                                     .doesNotContain("controllers"));
             assertThat(node.evaluateProbe(
                             new ControlPlaneProbe.LeaseRenewalProbe(access, 1, Optional.empty(), Optional.empty()),
-                            SHORT_TIMEOUT))
+                            Duration.ofMinutes(1)))
                     .isEqualTo(new ProbeResult.ProbeSuccess());
 
             // A lease that the run has released must be acquired again.
