@@ -80,7 +80,8 @@ class IntentBeforeActionTest {
         var inventory = LocalHostInventory.create(directory);
         Files.writeString(directory.resolve("disk/data"), "content");
         var runbook = Files.writeString(
-                directory.resolve("runbook.yml"), "{hosts: all, steps: [fetch: {src: /var/lib/data, dest: saved}]}");
+                directory.resolve("runbook.yml"),
+                "{hosts: all, steps: [fetch: {src: /var/lib/data, dest: %s/saved}]}".formatted(directory));
         var store = SampleStore.create(directory);
         var backup = store.directory() + "/" + store.add(Instant.now(), "namespace");
 
