@@ -58,15 +58,26 @@ class TestScriptTest {
     }
 
     @Test
-    void failsForMissingKubernetesOnlyWhenRunningInCi() throws Exception {
+    void failsForMissingKubernetesInFullSuiteAndInCi() throws Exception {
         var available = run("true", "--all");
         writeScript("fleet/images/get-kubernetes", "exit 1");
-        var unavailable = run("true", "--all");
 
         assertThat(available.status()).isZero();
         assertThat(available.output()).doesNotContain("kubernetes");
-        assertThat(unavailable.status()).isEqualTo(1);
-        assertThat(unavailable.output()).endsWith("FAILED: with CI=true, every selected test must run\n");
+        for (var unavailable : List.of(run("true"), run("", "--all"))) {
+            assertThat(unavailable.status()).isEqualTo(1);
+            assertThat(unavailable.output()).endsWith("FAILED: every selected test must run\n");
+        }
+    }
+
+    @Test
+    void failsThoroughPartThatRunsNoTest() throws Exception {
+        var empty = run("", "--thorough", "long");
+        writeScript("mvnw", "echo '<testcase name=\"a\"/>' >" + REPORT);
+
+        assertThat(empty.status()).isEqualTo(1);
+        assertThat(empty.output()).endsWith("FAILED: no test has run\n");
+        assertThat(run("", "--thorough", "long").status()).isZero();
     }
 
     @Test
