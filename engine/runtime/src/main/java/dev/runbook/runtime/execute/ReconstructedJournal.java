@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -36,6 +37,7 @@ final class ReconstructedJournal {
     private final RunPlan plan;
     private final List<String> hosts;
     private final Map<String, NodeJournal> journals;
+    private final Map<String, NodeJournal> journalsOfAllAttempts;
     private final long attempt;
     private final Instant at;
 
@@ -45,6 +47,7 @@ final class ReconstructedJournal {
         this.hosts = List.copyOf(hosts);
         this.attempt = RunProgressJournalEntries.findLatestAttempt(journals.values());
         this.journals = RunProgressJournalEntries.dropEarlierAttempts(journals, attempt);
+        this.journalsOfAllAttempts = Map.copyOf(journals);
         this.at = at;
     }
 
@@ -91,14 +94,26 @@ final class ReconstructedJournal {
                     "this host has executed steps after the commit, but another host's journal denies the commit");
         }
         int completed = Math.min(findLastBarrier(findLastStartedStep()), findCommitStep());
+        int confirmed = Math.max(lastOnHost, findLastCheckpointSeenBy(host));
         return plan.steps().stream()
-                .filter(step -> step.index() > lastOnHost && step.index() < completed)
+                .filter(step -> step.index() > confirmed && step.index() < completed)
                 .filter(step -> !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE))
                 .filter(step -> step.triggersOn(host).isEmpty())
                 .filter(step -> step.actionsOn(host).stream().anyMatch(ReconstructedJournal::isAlwaysRecorded))
                 .findFirst()
                 .map(step -> "another host's journal shows that step " + (step.index() + 1)
                         + " has finished, but this host never started that step");
+    }
+
+    /** The steps before a checkpoint may have run in an earlier attempt, which only the host's own journal can confirm. */
+    private int findLastCheckpointSeenBy(String host) {
+        var journal = Objects.requireNonNull(journalsOfAllAttempts.get(host));
+        int seen = Math.max(findLastStepWithAction(journal), RunProgressJournalEntries.findLastStep(List.of(journal)));
+        return plan.steps().stream()
+                .filter(step -> step.isCheckpoint() && step.index() <= seen)
+                .mapToInt(RunPlan.Step::index)
+                .max()
+                .orElse(-1);
     }
 
     /** Returns whether a host records the action. An upload leaves no record if the file is already there. */

@@ -126,7 +126,7 @@ class SerialRunbooksTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void reportsNoViolationForCorrectRunbook() throws IOException {
         var results = new ScenarioRunner(2).runAllScenarios(plan(PATCH), _ -> {});
 
