@@ -55,7 +55,7 @@ class UsageHintsTest {
 
         List.of("runbook apply backup", "runbook apply restore").forEach(example -> shell.follow(demo, example));
 
-        shell.define("FILE", "backup.db");
+        shell.define("FILE", "snapshot.db");
         shell.follow(shell.runFailing("runbook snapshot"), "snapshot status");
         var store = SampleStore.create(directory);
         store.add(Instant.now(), "namespace");
