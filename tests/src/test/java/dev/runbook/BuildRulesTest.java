@@ -40,7 +40,7 @@ class BuildRulesTest {
                 .isEmpty();
     }
 
-    /** A condition skips its test only on some machines, where it then fails the suite. */
+    /** An annotation such as EnabledIf skips a test on some machines, and a skipped test fails the suite. */
     @Test
     void selectsTestsOnlyByTags() throws IOException {
         assertThat(readTestSources().entrySet())

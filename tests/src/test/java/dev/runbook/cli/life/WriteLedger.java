@@ -145,7 +145,7 @@ final class WriteLedger {
                 .isEqualTo(acknowledged.subSet(missing.first(), true, missing.last(), true));
         var clusters = readClusterIds();
         assertThat(missing.stream().map(clusters::get))
-                .as("the clusters that acknowledged those writes, which must not include the restored one")
+                .as("IDs of the clusters that acknowledged the discarded writes")
                 .doesNotContain(clusters.get(resumed));
         discarded.addAll(missing);
     }

@@ -162,7 +162,7 @@ class LostHostsTest {
         });
         assertThat(outcome).hasValueSatisfying(stuck -> assertStuckOnHost(stuck, b, "no route to b"));
         assertRolledBack(a);
-        // The rollback and the release of the lock each try once. Another wait would try again every second.
+        // The rollback and the unlock each try to log in once. Waiting for the host would add more attempts.
         assertThat(b.countLogins() - loginsBeforeRollback.get()).isLessThanOrEqualTo(2);
     }
 }

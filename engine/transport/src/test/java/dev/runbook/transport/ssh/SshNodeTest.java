@@ -115,7 +115,7 @@ class SshNodeTest extends ShellNodeContractTest {
         var results = execute(new TransferAction.SendFile(
                 source, directory() + "/sent", 2_000_000_000L, "0".repeat(64), fileAttributes("0600")));
         assertThat(results.getLast()).isInstanceOf(ActionResult.FailedResult.class);
-        // A complete upload would fail too, because of its checksum.
+        // The expected checksum is wrong, so the upload would also fail if it were not cancelled.
         assertThat(results.getLast().toString()).contains("did not complete").doesNotContain("SHA-256");
         assertDone(new FileAction.CreateDirectory(directory() + "/after", fileAttributes("0700")));
     }
