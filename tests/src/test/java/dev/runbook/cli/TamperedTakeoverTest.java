@@ -38,6 +38,8 @@ class TamperedTakeoverTest {
 
     private static final String STEP_ON_A = "{hosts: a, command: {argv: [id], undo: [id]}}";
 
+    private static final String CHECKPOINT = "{checkpoint: }";
+
     @TempDir
     private Path directory;
 
@@ -114,6 +116,37 @@ class TamperedTakeoverTest {
     }
 
     @Test
+    void doesNotSkipStepBeforeCheckpointThatOnlyAnotherHostClaims() throws IOException {
+        applyAndKill(UNDOABLE_STEP_ON_B, CHECKPOINT, STEP_ON_A);
+        appendToJournalOnA("2 note step 3 attempt 2");
+
+        assertThat(takeOver("resume").expect(ExitCode.PREFLIGHT).stderr())
+                .contains("this host never started that step");
+    }
+
+    @Test
+    void doesNotSkipStepThatHostHasUndoneAcrossCheckpoint() throws IOException {
+        applyUntilKilled(CHECKPOINT, UNDOABLE_STEP_ON_B, CHECKPOINT, KILL_CONTROLLER);
+        // This record claims that the undo of the second step has started.
+        appendToJournalOnA("1 refused 1001000");
+        takeOver("resume");
+        assertThat(directory.resolve("undone")).exists();
+        appendToJournalOnA("9 note step 3 attempt 9");
+
+        assertThat(takeOver("resume").expect(ExitCode.PREFLIGHT).stderr())
+                .contains("this host never started that step");
+    }
+
+    @Test
+    void doesNotForgetChangesBecauseAnotherHostClaimsRetry() throws IOException {
+        applyUntilKilled(STEP_ON_A, CHECKPOINT, UNDOABLE_STEP_ON_B, KILL_CONTROLLER);
+        appendToJournalOnA("2 note step 1 attempt 2");
+
+        assertThat(takeOver("rollback").expect(ExitCode.PREFLIGHT).stderr())
+                .contains("this host still has changes from before that retry");
+    }
+
+    @Test
     void doesNotRevertWithRunbookAndInputsThatOnlyHostRecorded() throws IOException {
         applyAndKill("{commit: }");
         Files.copy(directory.resolve("runbook.yml"), directory.resolve("forged.yml"));
@@ -128,8 +161,13 @@ class TamperedTakeoverTest {
                 .contains("was read from a host", "/forged.yml", "--trust-plan");
     }
 
-    /** Starts a run whose first step kills the controller. Each host has its own {@code /var/lib}. */
+    /** Starts a run whose first step kills the controller. */
     private void applyAndKill(String... laterSteps) throws IOException {
+        applyUntilKilled(KILL_CONTROLLER, String.join(", ", laterSteps));
+    }
+
+    /** Each host has its own {@code /var/lib}. */
+    private void applyUntilKilled(String... steps) throws IOException {
         var inventory = new StringBuilder();
         for (var host : List.of("a", "b")) {
             var disk = Files.createDirectory(directory.resolve(host));
@@ -144,10 +182,10 @@ class TamperedTakeoverTest {
             inventory.append(host + " ansible_connection=local ansible_become=true ansible_become_exe=" + sudo + "\n");
         }
         Files.writeString(directory.resolve("hosts.ini"), inventory);
-        var steps = KILL_CONTROLLER + ", " + String.join(", ", laterSteps);
         var runbook = Files.writeString(
                 directory.resolve("runbook.yml"),
-                "name: Test\nhosts: a\nsteps: [" + steps.replace("DIR", directory.toString()) + "]\n");
+                "name: Test\nhosts: a\nsteps: [" + String.join(", ", steps).replace("DIR", directory.toString())
+                        + "]\n");
         var killed = new CliRunner(directory.resolve("first"))
                 .runUnder(
                         List.of("sh", "-c", "echo $$ >\"$0/pid\" && exec \"$@\"", directory.toString()),
@@ -178,8 +216,12 @@ class TamperedTakeoverTest {
     }
 
     private void claimOnAThatThirdStepStarted() throws IOException {
+        appendToJournalOnA("1 refused 2000");
+    }
+
+    private void appendToJournalOnA(String line) throws IOException {
         var journal = Files.readAllBytes(fileOnA("journal"));
-        var record = "1 refused 2000\n".getBytes(UTF_8);
+        var record = (line + "\n").getBytes(UTF_8);
         int position = 0;
         while (Character.isDigit(journal[position])) {
             position += 256;

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Uses the journals on the hosts to determine the outcome of actions that have no recorded local result. */
 final class NodeJournalReconciler {
@@ -135,6 +136,14 @@ final class NodeJournalReconciler {
                                                 : status)
                                 : Optional.empty());
         };
+    }
+
+    /** Returns whether a host's journal shows that a step has made a change that a rollback has not undone. */
+    static boolean hasActionInEffect(RunPlan.Step step, String host, NodeJournal journal) {
+        var actions = step.actionsOn(host);
+        return IntStream.range(0, actions.size())
+                .filter(index -> actions.get(index).hasEffectToUndo())
+                .anyMatch(index -> isInEffect(actions, index, step.index(), journal));
     }
 
     /** Returns whether a host's journal shows that an action has changed the host and has not been undone. */

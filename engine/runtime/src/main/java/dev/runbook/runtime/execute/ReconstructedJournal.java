@@ -11,7 +11,9 @@ import dev.runbook.transport.NodeJournalEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +39,10 @@ final class ReconstructedJournal {
     private final RunPlan plan;
     private final List<String> hosts;
     private final Map<String, NodeJournal> journals;
-    private final Map<String, NodeJournal> journalsOfAllAttempts;
+
+    /** For each host, the records of the latest attempt that the host itself has recorded. */
+    private final Map<String, NodeJournal> journalsOfOwnAttempt;
+
     private final long attempt;
     private final Instant at;
 
@@ -47,7 +52,8 @@ final class ReconstructedJournal {
         this.hosts = List.copyOf(hosts);
         this.attempt = RunProgressJournalEntries.findLatestAttempt(journals.values());
         this.journals = RunProgressJournalEntries.dropEarlierAttempts(journals, attempt);
-        this.journalsOfAllAttempts = Map.copyOf(journals);
+        this.journalsOfOwnAttempt = new HashMap<>(journals);
+        journalsOfOwnAttempt.replaceAll((_, journal) -> RunProgressJournalEntries.dropEarlierAttempts(journal));
         this.at = at;
     }
 
@@ -93,6 +99,10 @@ final class ReconstructedJournal {
             return Optional.of(
                     "this host has executed steps after the commit, but another host's journal denies the commit");
         }
+        if (hasChangeThatRetryWouldHide(host)) {
+            return Optional.of("another host's journal shows that the run was rolled back and retried, but this host"
+                    + " still has changes from before that retry");
+        }
         int completed = Math.min(findLastBarrier(findLastStartedStep()), findCommitStep());
         int confirmed = Math.max(lastOnHost, findLastCheckpointSeenBy(host));
         return plan.steps().stream()
@@ -105,12 +115,32 @@ final class ReconstructedJournal {
                         + " has finished, but this host never started that step");
     }
 
+    /** A retry follows a complete rollback, so a host that has not recorded the retry has no change after its checkpoint. */
+    private boolean hasChangeThatRetryWouldHide(String host) {
+        var journal = Objects.requireNonNull(journalsOfOwnAttempt.get(host));
+        if (RunProgressJournalEntries.findLatestAttempt(List.of(journal)) == attempt) {
+            return false;
+        }
+        int checkpoint = findLastCheckpointUpTo(findLastStartedStep());
+        // A pause proves that the rollback is complete, although some actions have no undo.
+        int lastKept = journal.hasEntryWithText(RunProgressJournalEntries.PAUSED)
+                ? findLastCheckpointSeenBy(host)
+                : Integer.MAX_VALUE;
+        return plan.steps().stream()
+                .filter(step -> step.index() > checkpoint && step.index() <= lastKept)
+                .anyMatch(step -> NodeJournalReconciler.hasActionInEffect(step, host, journal));
+    }
+
     /** The steps before a checkpoint may have run in an earlier attempt, which only the host's own journal can confirm. */
     private int findLastCheckpointSeenBy(String host) {
-        var journal = Objects.requireNonNull(journalsOfAllAttempts.get(host));
+        var journal = Objects.requireNonNull(journalsOfOwnAttempt.get(host));
         int seen = Math.max(findLastStepWithAction(journal), RunProgressJournalEntries.findLastStep(List.of(journal)));
+        return findLastCheckpointUpTo(Math.min(seen, findFirstCheckpointCrossedByRollback(List.of(journal)) - 1));
+    }
+
+    private int findLastCheckpointUpTo(int lastStep) {
         return plan.steps().stream()
-                .filter(step -> step.isCheckpoint() && step.index() <= seen)
+                .filter(step -> step.isCheckpoint() && step.index() <= lastStep)
                 .mapToInt(RunPlan.Step::index)
                 .max()
                 .orElse(-1);
@@ -252,15 +282,15 @@ final class ReconstructedJournal {
                 .orElse(-1);
         return Math.min(
                 Math.max(lastWithAction, RunProgressJournalEntries.findLastStep(journals.values())),
-                findFirstCheckpointCrossedByRollback() - 1);
+                findFirstCheckpointCrossedByRollback(journals.values()) - 1);
     }
 
     /**
      * Returns the first checkpoint whose preceding steps a rollback has started to undo. This can happen after a
      * takeover, if the only host that recorded the checkpoint was unreachable.
      */
-    private int findFirstCheckpointCrossedByRollback() {
-        int firstUndone = journals.values().stream()
+    private int findFirstCheckpointCrossedByRollback(Collection<NodeJournal> hostJournals) {
+        int firstUndone = hostJournals.stream()
                 .flatMap(journal -> journal.records().stream())
                 .filter(record -> isActionRecord(record) && ActionSequenceNumbers.isUndo(record.number()))
                 .mapToInt(record -> ActionSequenceNumbers.toUndoStepIndex(record.number()))
