@@ -1,11 +1,11 @@
 package dev.runbook.cli.terminal;
 
+import dev.runbook.formats.io.DurableFile;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Replaces files by renaming a temporary file, so that other processes read either the old or the new content. */
@@ -30,7 +30,7 @@ public final class AtomicFile {
             try {
                 Files.write(part, text.getBytes(StandardCharsets.UTF_8));
                 Files.setPosixFilePermissions(part, PosixFilePermissions.fromString(permissions));
-                Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+                DurableFile.replace(part, target);
             } finally {
                 Files.deleteIfExists(part);
             }

@@ -105,7 +105,7 @@ public final class PreviousRun {
         // An epoch repeats only if the last takeover has recorded nothing on the hosts.
         Files.deleteIfExists(journal);
         store.recordUntrustedPlanDigest(id, untrustedPlanDigest);
-        writeJournal(journal, events);
+        DurableFile.replace(writeNextJournal(journal, events), journal);
         return new PreviousRun(id, events, Optional.of(taken.claim()), Optional.of(lock));
     }
 
@@ -125,20 +125,22 @@ public final class PreviousRun {
                 })
                 .toList();
         var journal = store.journalPath(id);
-        var next = journal.resolveSibling("journal.new");
-        Files.deleteIfExists(next);
-        writeJournal(
-                next,
+        var next = writeNextJournal(
+                journal,
                 adaptToThisMachine(
                         store, id, completed, untrustedPlanDigest, began.call().inventories(), files));
         store.recordUntrustedPlanDigest(id, untrustedPlanDigest);
         DurableFile.replace(next, journal);
     }
 
-    private static void writeJournal(Path path, List<RunEvent> events) throws IOException {
-        try (var file = JournalFile.open(path)) {
+    /** Writes under another name, because a rollback would mistake a partly written journal for the whole run. */
+    private static Path writeNextJournal(Path journal, List<RunEvent> events) throws IOException {
+        var next = journal.resolveSibling("journal.new");
+        Files.deleteIfExists(next);
+        try (var file = JournalFile.open(next)) {
             events.forEach(file::append);
         }
+        return next;
     }
 
     private static List<RunEvent> adaptToThisMachine(

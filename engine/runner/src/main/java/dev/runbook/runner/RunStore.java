@@ -2,6 +2,7 @@ package dev.runbook.runner;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.formats.io.DurableFile;
 import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.runtime.execute.LocalPathRewriter;
 import dev.runbook.runtime.journal.JournalFile;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -63,21 +63,22 @@ public record RunStore(Path directory) {
      * Creates a run's directories with access for the current user only, because artifacts can contain secrets. A run can start only once, even if two processes try at the same time.
      */
     void create(RunIdentity run) throws UsageException, IOException {
-        Files.createDirectories(directory.resolve("runs"), OwnerOnly.DIRECTORY);
+        DurableFile.createPrivateDirectories(directory.resolve("runs"));
         try {
             Files.createDirectory(runDirectory(run.id()), OwnerOnly.DIRECTORY);
         } catch (FileAlreadyExistsException e) {
             throw new UsageException(
                     "run " + run.id() + " has already started, and a plan can be applied only once; create a new plan");
         }
+        DurableFile.syncParent(runDirectory(run.id()));
         // Create the artifact directory separately. It may be outside the run's directory if the plan was saved with a
         // different state directory.
-        Files.createDirectories(run.artifacts(), OwnerOnly.DIRECTORY);
+        DurableFile.createPrivateDirectories(run.artifacts());
     }
 
     /** Creates, if necessary, the directory for a run that started on another machine or lost its local journal. */
     public void createRunDirectoryForTakeover(String run) throws IOException {
-        Files.createDirectories(runDirectory(run), OwnerOnly.DIRECTORY);
+        DurableFile.createPrivateDirectories(runDirectory(run));
     }
 
     /** Returns the IDs of the runs that have a journal, newest first. */
@@ -254,7 +255,12 @@ public record RunStore(Path directory) {
      * that were down.
      */
     void markSuperseded(String run, String supersedingRun) throws IOException {
-        Files.writeString(runDirectory(run).resolve(SUPERSEDED), supersedingRun + "\n");
+        writeMarker(run, SUPERSEDED, supersedingRun);
+    }
+
+    private void writeMarker(String run, String name, String value) throws IOException {
+        var part = Files.writeString(runDirectory(run).resolve(name + ".part"), value + "\n");
+        DurableFile.replace(part, runDirectory(run).resolve(name));
     }
 
     /**
@@ -263,17 +269,10 @@ public record RunStore(Path directory) {
      * @param sha256 the SHA-256 of the plan that each host must store, or empty if the plan is trusted
      */
     void recordUntrustedPlanDigest(String run, Optional<String> sha256) throws IOException {
-        var marker = runDirectory(run).resolve(UNTRUSTED_PLAN);
         if (sha256.isPresent()) {
-            Files.writeString(
-                    marker,
-                    sha256.get() + "\n",
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.SYNC);
+            writeMarker(run, UNTRUSTED_PLAN, sha256.get());
         } else {
-            Files.deleteIfExists(marker);
+            Files.deleteIfExists(runDirectory(run).resolve(UNTRUSTED_PLAN));
         }
     }
 

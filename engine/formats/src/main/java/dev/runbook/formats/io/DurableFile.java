@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
 
 /** Gives a complete temporary file its final name, so that both its content and that name survive a power failure. */
 public final class DurableFile {
@@ -37,6 +38,18 @@ public final class DurableFile {
         sync(part, StandardOpenOption.WRITE);
         Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
         syncParent(target);
+    }
+
+    /** Creates a directory and its missing parents, accessible only to the owner. The directory may already exist. */
+    public static void createPrivateDirectories(Path directory) throws IOException {
+        var missing = new ArrayDeque<Path>();
+        for (var each = directory.toAbsolutePath(); each != null && Files.notExists(each); each = each.getParent()) {
+            missing.push(each);
+        }
+        Files.createDirectories(directory, OwnerOnly.DIRECTORY);
+        for (var each : missing) {
+            syncParent(each);
+        }
     }
 
     /** Syncs the directory in which a path has been created or deleted. */

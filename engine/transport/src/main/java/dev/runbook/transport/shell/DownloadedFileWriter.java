@@ -28,8 +28,8 @@ public final class DownloadedFileWriter {
 
     /** Creates the missing parent directories of a file, accessible only to the owner. */
     static void createParentDirectories(Path file) throws IOException {
-        Files.createDirectories(
-                Optional.ofNullable(file.toAbsolutePath().getParent()).orElseThrow(), OwnerOnly.DIRECTORY);
+        DurableFile.createPrivateDirectories(
+                Optional.ofNullable(file.toAbsolutePath().getParent()).orElseThrow());
     }
 
     @FunctionalInterface

@@ -7,7 +7,6 @@ import dev.runbook.backup.store.ObjectNameValidator;
 import dev.runbook.backup.store.ObjectUpload;
 import dev.runbook.backup.store.StoredObject;
 import dev.runbook.formats.io.DurableFile;
-import dev.runbook.formats.io.OwnerOnly;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -19,12 +18,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * A store that keeps objects as files in a directory. The directory is created with the first object, but its parent
@@ -80,7 +79,7 @@ public final class FileSystemBackupStore implements BackupStore {
         var file = resolveFile(name);
         checkParentExists();
         try {
-            createDirectories(file);
+            DurableFile.createPrivateDirectories(Objects.requireNonNull(file.getParent()));
             if (Files.exists(file)) {
                 throw BackupStoreException.forExistingObject(file);
             }
@@ -122,19 +121,6 @@ public final class FileSystemBackupStore implements BackupStore {
                     FailureKind.MISSING,
                     "parent directory " + parent + " of store " + root + " does not exist",
                     "mount the disk, or create the directory with `mkdir -p " + parent + "`");
-        }
-    }
-
-    private static void createDirectories(Path file) throws IOException {
-        var missing = new ArrayDeque<Path>();
-        for (var directory = file.getParent();
-                directory != null && Files.notExists(directory);
-                directory = directory.getParent()) {
-            missing.push(directory);
-        }
-        Files.createDirectories(file.resolveSibling("."), OwnerOnly.DIRECTORY);
-        for (var directory : missing) {
-            DurableFile.syncParent(directory);
         }
     }
 
