@@ -1068,9 +1068,12 @@ rb_delete_retained_secrets() { # secret-path...
         (
             set -- "original${rb_item#"$rb_path"}"
             rb_enter_recorded_parent "$PWD/$1" && [ -f "$rb_leaf" ] || exit 0
-            # Another user may have given the name of the holding directory to another one.
+            # Another user may have given the name of the holding directory to another one. Compare upwards, because the
+            # way down may lead through a retained link.
+            rb_upward=. rb_below=$1
+            while [ "$rb_below" != "${rb_below#*/}" ]; do rb_below=${rb_below#*/} rb_upward=$rb_upward/..; done
             # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
-            [ "$rb_leaf" -ef "$rb_held/$1" ] || rb_fail_because_replaced "$rb_holding"
+            [ "$rb_upward" -ef "$rb_held" ] || rb_fail_because_replaced "$rb_holding"
             rm -f -- "$rb_leaf"
         )
         cd /
