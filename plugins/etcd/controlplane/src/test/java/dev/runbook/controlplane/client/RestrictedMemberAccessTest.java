@@ -160,19 +160,17 @@ class RestrictedMemberAccessTest {
      */
     @Test
     void keepsRemoteShellOpenBetweenConsecutiveWaitActions() throws Exception {
-        var patient =
-                new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(60));
+        // A hang lasts longer than the timeout of the test.
+        var patient = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(10), Duration.ofHours(1));
         var wait = new WaitForProbeAction(
                 new ControlPlaneProbe.MemberStateProbe(access(), ExpectedMemberState.anyHealthyMember()),
                 TIMEOUT,
                 ActionExecutionPhase.FORWARD);
         try (var other = new NodeFactory(sshd.settings(), patient, new JetcdMemberDialer())
                 .createNode("cp1", sshd.connection())) {
-            var begun = Instant.now();
             assertThat(other.execute(new ActionBatch("r1", 1, 1, List.of(wait, wait, wait)), (index, result) -> {})
                             .results())
                     .hasOnlyElementsOfType(ActionResult.SuccessResult.class);
-            assertThat(Duration.between(begun, Instant.now())).isLessThan(Duration.ofSeconds(45));
         }
     }
 
