@@ -156,6 +156,21 @@ class BackupsCommandTest {
     }
 
     @Test
+    void prunesEachClusterOfSharedStoreSeparately() throws Exception {
+        var root = store.directory().resolveSibling(".");
+        var staging =
+                new SampleStore(Files.createDirectory(root.resolve("staging")), store.identity(), store.recipient());
+        var onlyBackup = staging.add(now.minus(Duration.ofDays(40)), "namespace");
+        assertThat(onlyBackup).startsWith("staging");
+
+        run("prune", root.normalize().toString(), "--keep-last", "1", "--yes").expect(ExitCode.DONE);
+
+        assertThat(store.directory()).isDirectoryNotContaining("glob:**" + older + "*");
+        run("verify", prod + "/" + newer).expect(ExitCode.DONE);
+        run("verify", staging.directory().normalize() + "/" + onlyBackup).expect(ExitCode.DONE);
+    }
+
+    @Test
     void doesNotCountLockedBackupAsDeletedWhenPruning() throws Exception {
         var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::serveStoreUnderLegalHold);

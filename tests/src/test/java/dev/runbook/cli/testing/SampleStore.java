@@ -29,7 +29,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 /**
  * A local store with backups of real snapshots, for tests.
  *
- * @param directory the directory of the cluster {@code prod}
+ * @param directory the directory of a cluster, which has the name of that cluster
  * @param identity the file with the only key that decrypts the backups
  */
 public record SampleStore(Path directory, Path identity, String recipient) {
@@ -59,7 +59,7 @@ public record SampleStore(Path directory, Path identity, String recipient) {
             throws IOException, GeneralSecurityException, InvalidSnapshotException {
         try (var opened = SnapshotFile.open(plain)) {
             long revision = opened.summarize().revisions().latest();
-            var stem = new BackupName("prod", taken, revision).baseName();
+            var stem = new BackupName(String.valueOf(directory.getFileName()), taken, revision).baseName();
             var hash = opened.computeHashKv(revision);
             var content = new BackupManifest.Snapshot(
                     "cp1",
