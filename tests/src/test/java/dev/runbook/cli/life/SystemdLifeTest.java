@@ -122,7 +122,8 @@ class SystemdLifeTest implements CompletionCheck.Subject {
         long firstLost = ledger.awaitWrite();
 
         var upgraded = changeVersion("upgrade-etcd", DebianSuite.FORKY);
-        assertThat(upgraded.stdout()).contains("runs etcd 3.5.30 with cluster version 3.5");
+        assertThat(upgraded.stdout())
+                .contains("runs etcd " + readVersion(DebianSuite.FORKY) + " with cluster version 3.5");
         checkCluster();
 
         long lastLost = ledger.awaitWrite();
@@ -401,7 +402,7 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     }
 
     private CliResult changeVersion(String runbook, DebianSuite target) throws IOException {
-        var result = apply(runbook, "version=" + target.etcdVersion(), "binaries=" + extractBinaries(target));
+        var result = apply(runbook, "version=" + readVersion(target), "binaries=" + extractBinaries(target));
         assertRuns(target);
         return result;
     }
@@ -411,9 +412,18 @@ class SystemdLifeTest implements CompletionCheck.Subject {
         return Files.exists(binaries) ? binaries : EtcdTestBinaries.extract(suite, directory);
     }
 
-    private void assertRuns(DebianSuite suite) {
+    /** Asks the binary, because the upcoming Debian release may get another patch version at any time. */
+    private String readVersion(DebianSuite suite) throws IOException {
+        var process = new ProcessBuilder(extractBinaries(suite).resolve("etcd").toString(), "--version").start();
+        try (var output = process.inputReader()) {
+            return output.lines().findFirst().orElseThrow().replace("etcd Version: ", "");
+        }
+    }
+
+    private void assertRuns(DebianSuite suite) throws IOException {
+        var version = readVersion(suite);
         assertThat(runOnAll(PKI + ETCDCTL + " endpoint status").values())
-                .allSatisfy(status -> assertThat(status).contains(", " + suite.etcdVersion() + ","));
+                .allSatisfy(status -> assertThat(status).contains(", " + version + ","));
     }
 
     /** Writes 20 MB. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
@@ -24,6 +25,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class WriteLedger {
     private static final String LOG = "/run/ledger.log";
+
+    private static final String PREFIX = "/ledger/";
+    private static final String OVERWRITTEN_KEY = PREFIX + "last";
+    private static final String TEMPORARY_PREFIX = PREFIX + "temporary-";
 
     private final TestClusterNode host;
     private final String prefix;
@@ -51,19 +56,29 @@ final class WriteLedger {
                 """.formatted(definitions, LOG)).requireSuccess("start the writer on " + host.name());
     }
 
-    /** Starts a client on the first host that writes to the first member that responds. */
+    /**
+     * Starts a client on the first host that writes to the first member that responds. Each write is a transaction that
+     * also overwrites one key, creates a temporary key, and deletes the temporary key of the previous write.
+     */
     static WriteLedger startOnMembers(List<TestClusterNode> hosts) {
         var addresses = hosts.stream().map(TestClusterNode::address).collect(Collectors.joining(" "));
-        return new WriteLedger(hosts.getFirst(), "/ledger/", """
+        return new WriteLedger(
+                hosts.getFirst(), PREFIX, """
                 cd /etc/etcd/pki
+                key() { printf '"key":"%%s"' "$(printf %%s "$1" | base64)"; }
                 put() {
-                    for member in %s; do
+                    value='"value":"'$(printf "value-$1." | base64)'"'
+                    request='{"success":[
+                        {"requestPut":{'$(key "%1$s$1"),$value'}},
+                        {"requestPut":{'$(key %2$s),$value'}},
+                        {"requestPut":{'$(key "%3$s$1"),$value'}},
+                        {"requestDeleteRange":{'$(key "%3$s$(($1 - 1))")'}}]}'
+                    for member in %4$s; do
                         curl -sf -m 5 --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key \\
-                            -d "{\\"key\\":\\"$(printf "/ledger/$1" | base64)\\",\\"value\\":\\"$(printf "value-$1." | base64)\\"}" \\
-                            "https://$member:2379/v3/kv/put" && return
+                            -d "$request" "https://$member:2379/v3/kv/txn" && return
                     done
                 }
-                """.formatted(addresses));
+                """.formatted(PREFIX, OVERWRITTEN_KEY, TEMPORARY_PREFIX, addresses));
     }
 
     /** Starts a client on the first host that creates ConfigMaps through the first API server that responds. */
@@ -154,14 +169,41 @@ final class WriteLedger {
     Set<Long> readStored(TestCluster fleet, TestClusterNode member) {
         var response = fleet.runEtcdctl(member, "get", prefix, "--prefix", "-w", "json")
                 .requireSuccess("read the keys of " + member.name());
-        var numbers = new TreeSet<Long>();
+        var revisions = new TreeMap<Long, Long>();
+        var otherKeys = new TreeMap<String, String>();
         for (var entry : JsonMapper.shared().readTree(response).path("kvs")) {
             var key = decode(entry.path("key"));
-            long number = Long.parseLong(key.substring(prefix.length()));
-            assertThat(decode(entry.path("value"))).as("%s on %s", key, member).contains("value-" + number + ".");
-            numbers.add(number);
+            var value = decode(entry.path("value"));
+            if (key.equals(OVERWRITTEN_KEY) || key.startsWith(TEMPORARY_PREFIX)) {
+                otherKeys.put(key, value);
+            } else {
+                long number = Long.parseLong(key.substring(prefix.length()));
+                assertThat(value).as("%s on %s", key, member).contains(formatValue(number));
+                revisions.put(number, entry.path("mod_revision").asLong());
+            }
         }
-        return numbers;
+        if (prefix.equals(PREFIX)) {
+            assertThat(otherKeys)
+                    .as("the overwritten key and the temporary keys on %s", member)
+                    .isEqualTo(replayOtherKeys(revisions));
+        }
+        return revisions.keySet();
+    }
+
+    /** Replays the writes in the order of their revisions, because a request that timed out may be applied late. */
+    private static Map<String, String> replayOtherKeys(Map<Long, Long> revisions) {
+        var keys = new TreeMap<String, String>();
+        revisions.entrySet().stream().sorted(Map.Entry.comparingByValue()).forEachOrdered(write -> {
+            long number = write.getKey();
+            keys.put(OVERWRITTEN_KEY, formatValue(number));
+            keys.put(TEMPORARY_PREFIX + number, formatValue(number));
+            keys.remove(TEMPORARY_PREFIX + (number - 1));
+        });
+        return keys;
+    }
+
+    private static String formatValue(long number) {
+        return "value-" + number + ".";
     }
 
     private static String decode(JsonNode base64) {
