@@ -1,5 +1,6 @@
 package dev.runbook.runtime.execute;
 
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.facts.LoginFacts;
 import dev.runbook.api.model.HostQueryResult;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A test run on hosts that are emulated on localhost. Each call acts as a new controller that continues from the
@@ -50,6 +52,7 @@ final class LocalHostsRun {
             new RunEvent.RunInvocation("runbook.yml", List.of("inventory.ini"), Map.of(), "/artifacts");
 
     private static final Clock CLOCK = Clock.systemUTC();
+    private static final RunEvent.StopCause STOP_REQUEST = new RunEvent.StopCause.StopRequested("the test");
 
     private final List<NamespacedHost> hosts;
     private final Plan plan;
@@ -114,7 +117,7 @@ final class LocalHostsRun {
      * Returns empty if the controller was killed.
      */
     Optional<RunOutcome> applyUntil(Predicate<RunEvent> killAfter) {
-        return runController(killAfter, executor -> executor.applyPlan(plan, CALL, List::of));
+        return newController().run(killAfter, executor -> executor.applyPlan(plan, CALL, List::of));
     }
 
     RunOutcome resume() {
@@ -122,7 +125,7 @@ final class LocalHostsRun {
     }
 
     Optional<RunOutcome> resumeUntil(Predicate<RunEvent> killAfter) {
-        return runController(killAfter, executor -> executor.resume(List.of()));
+        return newController().run(killAfter, executor -> executor.resume(List.of()));
     }
 
     RunOutcome rollBack() {
@@ -130,48 +133,116 @@ final class LocalHostsRun {
     }
 
     Optional<RunOutcome> rollBackUntil(Predicate<RunEvent> killAfter) {
-        return runController(
-                killAfter, executor -> executor.rollBack(new RunEvent.StopCause.StopRequested("the test")));
+        return newController().run(killAfter, executor -> executor.rollBack(STOP_REQUEST));
     }
 
-    private Optional<RunOutcome> runController(
-            Predicate<RunEvent> killAfter, Function<RunExecutor, RunOutcome> operation) {
-        var before = events();
-        var state = JournalFile.replayEvents(before);
-        var startEvents = before.stream()
-                .filter(RunEvent.RunBegan.class::isInstance)
-                .map(RunEvent.RunBegan.class::cast)
-                .toList();
-        var claim = new NodeLockRequest(RUN.id(), 1 + startEvents.size(), "me@here", CLOCK.instant());
+    /** Takes over the run from the plan on a host, as a controller on another machine. The journal is not changed. */
+    RunOwnershipTransfer.TakeoverResult takeOver(NamespacedHost host) throws IOException, NodeUnreachableException {
+        try (var fleet = connect()) {
+            var sha256 = RunOwnershipTransfer.readStoredPlanDigest(fleet, host.name(), RUN.id())
+                    .orElseThrow();
+            var storedPlan = RunOwnershipTransfer.collectStoredPlan(fleet, RUN.id(), sha256)
+                    .orElseThrow();
+            return RunOwnershipTransfer.takeOver(fleet, storedPlan, "you@there", CLOCK);
+        }
+    }
+
+    /** Resumes the run on the machine that took it over. The journal is not changed. */
+    RunOutcome resumeAfter(RunOwnershipTransfer.TakeoverResult.SuccessfulTakeover takeover) {
+        try (var fleet = connect()) {
+            return newController()
+                    .createExecutor(fleet, _ -> {}, takeover.claim(), JournalFile.replayEvents(takeover.events()))
+                    .resume(List.of());
+        }
+    }
+
+    private NodeSet connect() {
         var nodes = new LinkedHashMap<String, Node>();
         hosts.forEach(host ->
                 nodes.put(host.name(), host.connect(ShellSettings.defaults().withReconnectTimeout(RECONNECT_TIMEOUT))));
-        try (var fleet = new NodeSet(nodes);
-                var file = JournalFile.open(journal)) {
-            if (!startEvents.isEmpty()) {
-                file.append(RunOwnershipTransfer.createResumeEvent(startEvents.getFirst(), claim, CLOCK));
-            }
-            var killableJournal = new KillableJournal(file, killAfter, fleet::disconnect);
-            var executor = new RunExecutor(
-                    fleet,
-                    killableJournal,
-                    _ -> {},
-                    CLOCK,
-                    new RunCancellationSignal(),
-                    claim,
-                    state,
-                    _ -> false,
-                    ConfirmationPrompter.AUTO_APPROVE);
-            try {
-                return Optional.of(operation.apply(executor));
-            } catch (RuntimeException e) {
-                if (killableJournal.isKilled) {
-                    return Optional.empty();
+        return new NodeSet(nodes);
+    }
+
+    Controller newController() {
+        return new Controller();
+    }
+
+    /** A controller that a test can configure before its single operation. */
+    final class Controller {
+        private final RunCancellationSignal interrupt = new RunCancellationSignal();
+        private RunObserver observer = _ -> {};
+        private ConfirmationPrompter operator = ConfirmationPrompter.AUTO_APPROVE;
+        private UnaryOperator<RunJournal> journalWrapper = UnaryOperator.identity();
+        private long epoch = 1
+                + events().stream().filter(RunEvent.RunBegan.class::isInstance).count();
+
+        Controller withObserver(RunObserver other) {
+            observer = other;
+            return this;
+        }
+
+        /** Replaces the observer with one that requests a stop after each event that matches the predicate. */
+        Controller withStopRequest(RunCancellationSignal.CancellationMode mode, Predicate<RunEvent> after) {
+            return withObserver(event -> {
+                if (after.test(event)) {
+                    interrupt.requestStop(mode);
                 }
-                throw e;
+            });
+        }
+
+        Controller withOperator(ConfirmationPrompter other) {
+            operator = other;
+            return this;
+        }
+
+        Controller withJournal(UnaryOperator<RunJournal> wrapper) {
+            journalWrapper = wrapper;
+            return this;
+        }
+
+        Controller withEpoch(long other) {
+            epoch = other;
+            return this;
+        }
+
+        RunOutcome apply() {
+            return apply(List::of);
+        }
+
+        RunOutcome apply(RunExecutor.PlanValidityCheck finalCheck) {
+            return run(_ -> false, executor -> executor.applyPlan(plan, CALL, finalCheck))
+                    .orElseThrow();
+        }
+
+        RunOutcome rollBack() {
+            return run(_ -> false, executor -> executor.rollBack(STOP_REQUEST)).orElseThrow();
+        }
+
+        private Optional<RunOutcome> run(Predicate<RunEvent> killAfter, Function<RunExecutor, RunOutcome> operation) {
+            var before = events();
+            var claim = new NodeLockRequest(RUN.id(), epoch, "me@here", CLOCK.instant());
+            try (var fleet = connect();
+                    var file = JournalFile.open(journal)) {
+                if (!before.isEmpty() && before.getFirst() instanceof RunEvent.RunBegan began) {
+                    file.append(RunOwnershipTransfer.createResumeEvent(began, claim, CLOCK));
+                }
+                var killableJournal = new KillableJournal(journalWrapper.apply(file), killAfter, fleet::disconnect);
+                var executor = createExecutor(fleet, killableJournal, claim, JournalFile.replayEvents(before));
+                try {
+                    return Optional.of(operation.apply(executor));
+                } catch (RuntimeException e) {
+                    if (killableJournal.isKilled) {
+                        return Optional.empty();
+                    }
+                    throw e;
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        }
+
+        private RunExecutor createExecutor(NodeSet fleet, RunJournal target, NodeLockRequest claim, RunState state) {
+            return new RunExecutor(fleet, target, observer, CLOCK, interrupt, claim, state, _ -> false, operator);
         }
     }
 

@@ -5,54 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.transport.local.NamespacedHost;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Uses real shells to test runs on hosts that run out of disk space, reboot, or are temporarily down. */
 @Tag("root")
-class LostHostsTest {
-    private static final String RUNBOOK = """
-        name: Test
-        hosts: all
-        steps:
-          - {name: first, command: {argv: [mkdir, /var/lib/one], undo: [rm, -df, /var/lib/one]}}
-          - {name: second, command: {argv: [mkdir, /var/lib/two], undo: [rm, -df, /var/lib/two]}}
-          - {name: Commit, commit: }
-          - {name: after it, command: {argv: [mkdir, /var/lib/three], undo: [rm, -df, /var/lib/three]}}
-        """;
-
-    @TempDir
-    private Path directory;
-
-    private NamespacedHost a;
-    private NamespacedHost b;
-
-    @BeforeEach
-    void startHosts() throws IOException {
-        a = NamespacedHost.start(directory, "a");
-        b = NamespacedHost.start(directory, "b");
-    }
-
-    @AfterEach
-    void stopHosts() {
-        a.close();
-        b.close();
-    }
-
-    /** Returns a run whose controller crashed after all hosts had finished the second step. */
-    private LocalHostsRun crashBeforeCommit() throws IOException {
-        var run = new LocalHostsRun(directory, RUNBOOK, a, b);
-        run.applyUntil(event -> event instanceof RunEvent.StepEnded(var _, var step) && step == 1);
-        return run;
-    }
-
+class LostHostsTest extends TwoHostsFixture {
     private static void assertRolledBackDueToReboot(Optional<RunOutcome> outcome) {
         assertThat(outcome)
                 .get()
@@ -67,13 +27,6 @@ class LostHostsTest {
     private static void assertRolledBack(NamespacedHost host) {
         assertThat(host.disk().resolve("one")).doesNotExist();
         assertThat(host.disk().resolve("two")).doesNotExist();
-    }
-
-    private void assertAllRolledBack() {
-        for (var host : List.of(a, b)) {
-            assertRolledBack(host);
-            assertThat(host.disk().resolve("runbook/lock")).doesNotExist();
-        }
     }
 
     private static void assertStuckOnHost(RunOutcome outcome, NamespacedHost host, String expectedMessage) {

@@ -1,7 +1,9 @@
 package dev.runbook.runtime.execute;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
+import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepExecutionRole;
@@ -11,11 +13,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The step types {@code command}, {@code checkpoint} and {@code commit}, reduced to what tests of the executor need. */
+/** A few step types, reduced to what tests of the executor need. */
 final class MinimalSteps {
-    static final Catalog CATALOG = new Catalog(List.of(new Command(), new Checkpoint(), new Commit()));
+    static final Catalog CATALOG =
+            new Catalog(List.of(new Command(), new Commands(), new Confirm(), new Checkpoint(), new Commit()));
 
-    record CommandParameters(List<String> argv, List<String> undo) {}
+    record CommandParameters(List<String> argv, List<String> undo) {
+        Action toAction() {
+            return new RunCommandAction(
+                    argv, Optional.empty(), Duration.ofMinutes(5), new CommandSideEffect.ReversibleSideEffect(undo));
+        }
+    }
+
+    record CommandsParameters(List<CommandParameters> items) {}
+
+    record ConfirmParameters(String question) {}
 
     record NoParameters() {}
 
@@ -28,11 +40,33 @@ final class MinimalSteps {
 
         @Override
         public StepPlan plan(CommandParameters parameters, StepContext context) {
-            return StepPlan.PlannedActions.of(List.of(new RunCommandAction(
-                    parameters.argv(),
-                    Optional.empty(),
-                    Duration.ofMinutes(5),
-                    new CommandSideEffect.ReversibleSideEffect(parameters.undo()))));
+            return StepPlan.PlannedActions.of(List.of(parameters.toAction()));
+        }
+    }
+
+    private static final class Commands extends AbstractStepType<CommandsParameters> {
+        Commands() {
+            super("commands", CommandsParameters.class, "Runs several commands as the actions of one step.");
+        }
+
+        @Override
+        public StepPlan plan(CommandsParameters parameters, StepContext context) {
+            return StepPlan.PlannedActions.of(
+                    parameters.items().stream().map(CommandParameters::toAction).toList());
+        }
+    }
+
+    private static final class Confirm extends AbstractStepType<ConfirmParameters> {
+        Confirm() {
+            super("confirm", ConfirmParameters.class, "Prompts the operator.", StepExecutionRole.READ_ONLY);
+        }
+
+        @Override
+        public StepPlan plan(ConfirmParameters parameters, StepContext context) {
+            return StepPlan.PlannedActions.builder()
+                    .confirmationPrompt(new ConfirmationPrompt(
+                            parameters.question(), context.timeoutOrDefault(Duration.ofMinutes(15))))
+                    .build();
         }
     }
 

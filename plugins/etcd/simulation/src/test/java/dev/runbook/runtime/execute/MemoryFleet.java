@@ -148,7 +148,7 @@ final class MemoryFleet {
                 ConfirmationPrompter.AUTO_APPROVE);
     }
 
-    RunExecutor executor(RunJournal journal, RunObserver view, long epoch, RunState state) {
+    private RunExecutor executor(RunJournal journal, RunObserver view, long epoch, RunState state) {
         var fleet = new NodeSet(new LinkedHashMap<String, Node>(nodes));
         var claim = new NodeLockRequest(RUN, epoch, "me@here", SampleFacts.NOW);
         return new RunExecutor(

@@ -1,0 +1,91 @@
+package dev.runbook.runtime.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.runtime.execute.RunOwnershipTransfer.TakeoverResult;
+import dev.runbook.runtime.journal.RunEvent;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Checks that no controller changes the hosts unless it knows the current state of a run that was taken over. */
+@Tag("root")
+class TakeoverSafetyTest extends TwoHostsFixture {
+    /** Returns the directories that the steps have created, and the journal and the plan that each host stores. */
+    private Map<String, String> captureState() throws IOException {
+        var state = new TreeMap<String, String>();
+        for (var host : List.of(a, b)) {
+            state.put(host.name(), listCreated(host).stream().sorted().toList().toString());
+            var runDirectory = host.disk().resolve("runbook/runs").resolve(LocalHostsRun.RUN.id());
+            for (var name : List.of("journal", "plan")) {
+                state.put(
+                        host.name() + ":" + name,
+                        Files.readString(runDirectory.resolve(name), StandardCharsets.ISO_8859_1));
+            }
+        }
+        return state;
+    }
+
+    /**
+     * It is unknown whether a run is committed if one host is unreachable and all other hosts have the commit record.
+     */
+    @Test
+    void rejectsTakeoverWhenCommitStatusIsUnknown() throws IOException, NodeUnreachableException {
+        var run = new LocalHostsRun(directory, RUNBOOK, a, b);
+        assertThat(run.applyUntil(RunEvent.RunCommitted.class::isInstance)).isEmpty();
+        b.powerOff();
+        var before = captureState();
+        assertThat(run.takeOver(a))
+                .isInstanceOfSatisfying(
+                        TakeoverResult.RejectedTakeover.class,
+                        refused -> assertThat(refused.reasons()).singleElement().satisfies(reason -> {
+                            assertThat(reason.host()).isEqualTo("b");
+                            assertThat(reason.failure().summary()).contains("commit record");
+                        }));
+        assertThat(captureState()).isEqualTo(before);
+    }
+
+    /**
+     * If a suspended controller continues after another controller has taken over its run, the hosts must reject it and
+     * its local journal must be treated as outdated.
+     */
+    @Test
+    void blocksPreviousControllerAfterTakeover() throws IOException, NodeUnreachableException {
+        var run = crashBeforeCommit();
+        assertThat(run.takeOver(b)).isInstanceOf(TakeoverResult.SuccessfulTakeover.class);
+        var before = captureState();
+        for (long epoch : List.of(1L, 2L)) {
+            assertThat(run.newController().withEpoch(epoch).rollBack())
+                    .isInstanceOf(RunOutcome.NotStartedOutcome.class);
+            assertAllLocked();
+        }
+        assertThat(captureState()).isEqualTo(before);
+    }
+
+    /** An outdated journal must not restart a run that another controller has finished and unlocked. */
+    @Test
+    void rejectsOutdatedJournalAfterTakeover() throws IOException, NodeUnreachableException {
+        var run = crashBeforeCommit();
+        assertThat(run.takeOver(b))
+                .isInstanceOfSatisfying(
+                        TakeoverResult.SuccessfulTakeover.class,
+                        takeover -> assertThat(run.resumeAfter(takeover)).isEqualTo(new RunOutcome.SuccessOutcome()));
+        var before = captureState();
+        assertNoneLocked();
+        assertThat(run.rollBack())
+                .isInstanceOfSatisfying(
+                        RunOutcome.NotStartedOutcome.class,
+                        refused -> assertThat(refused.reasons())
+                                .isNotEmpty()
+                                .allSatisfy(reason ->
+                                        assertThat(reason.failure().summary()).contains("another controller")));
+        assertThat(captureState()).isEqualTo(before);
+        assertNoneLocked();
+    }
+}
