@@ -22,7 +22,9 @@ class RollbackControlTest extends TwoHostsFixture {
     }
 
     private RunOutcome applyAndRequestRollback(Predicate<RunEvent> after) throws IOException {
-        var run = new LocalHostsRun(directory, RUNBOOK, a, b);
+        // The executor checks for a request before each step, so another step must follow the last request.
+        var lastStep = "  - {name: last, command: {argv: [mkdir, /var/lib/four], undo: [rm, -df, /var/lib/four]}}\n";
+        var run = new LocalHostsRun(directory, RUNBOOK + lastStep, a, b);
         var outcome = run.newController()
                 .withStopRequest(CancellationMode.ROLL_BACK, after)
                 .apply();
@@ -41,13 +43,13 @@ class RollbackControlTest extends TwoHostsFixture {
     @ValueSource(classes = {RunEvent.CommitBegan.class, RunEvent.RunCommitted.class})
     void ignoresRollbackRequestDuringCommit(Class<?> event) throws IOException {
         assertThat(applyAndRequestRollback(event::isInstance)).isEqualTo(new RunOutcome.SuccessOutcome());
-        assertCreatedOnAllHosts("one", "two", "three");
+        assertCreatedOnAllHosts("one", "two", "three", "four");
     }
 
     @Test
     void ignoresRollbackRequestAfterCommit() throws IOException {
         assertThat(applyAndRequestRollback(isStartOfStep(3))).isEqualTo(new RunOutcome.SuccessOutcome());
-        assertCreatedOnAllHosts("one", "two", "three");
+        assertCreatedOnAllHosts("one", "two", "three", "four");
     }
 
     @Test
