@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code --from-node a} after root on host {@code a} has changed the files that a killed run left there. */
 @ResourceLock(ControlPlanes.NO_FLEET)
@@ -30,6 +32,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class TamperedTakeoverTest {
     private static final String KILL_CONTROLLER = """
         {hosts: a, command: {argv: [sh, -c, 'cd DIR; test -e killed || { touch killed; kill -9 $(cat pid); }'], read_only: true}}\
+        """;
+
+    private static final String KILL_CONTROLLER_AND_FAIL_ON_B = """
+        {hosts: b, command: {argv: [sh, -c, 'kill -9 $(cat DIR/pid); exit 1'], undo: [touch, DIR/undone]}}\
         """;
 
     private static final String UNDOABLE_STEP_ON_B = """
@@ -137,9 +143,10 @@ class TamperedTakeoverTest {
                 .contains("this host never started that step");
     }
 
-    @Test
-    void doesNotForgetChangesBecauseAnotherHostClaimsRetry() throws IOException {
-        applyUntilKilled(STEP_ON_A, CHECKPOINT, UNDOABLE_STEP_ON_B, KILL_CONTROLLER);
+    @ParameterizedTest
+    @ValueSource(strings = {UNDOABLE_STEP_ON_B + ", " + KILL_CONTROLLER, KILL_CONTROLLER_AND_FAIL_ON_B})
+    void doesNotForgetChangesBecauseAnotherHostClaimsRetry(String steps) throws IOException {
+        applyUntilKilled(STEP_ON_A, CHECKPOINT, steps);
         appendToJournalOnA("2 note step 1 attempt 2");
 
         assertThat(takeOver("rollback").expect(ExitCode.PREFLIGHT).stderr())

@@ -2,6 +2,7 @@ package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunEvent.StopCause;
@@ -138,12 +139,19 @@ final class NodeJournalReconciler {
         };
     }
 
-    /** Returns whether a host's journal shows that a step has made a change that a rollback has not undone. */
-    static boolean hasActionInEffect(RunPlan.Step step, String host, NodeJournal journal) {
+    /** Returns whether a host's journal shows an action of a step that has begun, and whose undo is still due. */
+    static boolean hasActionToUndo(RunPlan.Step step, String host, NodeJournal journal) {
         var actions = step.actionsOn(host);
         return IntStream.range(0, actions.size())
-                .filter(index -> actions.get(index).hasEffectToUndo())
-                .anyMatch(index -> isInEffect(actions, index, step.index(), journal));
+                .filter(index -> actions.get(index).hasEffectToUndo()
+                        && !(actions.get(index).rollbackStrategy() instanceof RollbackStrategy.PermanentChange))
+                .filter(index -> findExecutionStatus(
+                                journal,
+                                ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index))
+                        .filter(status -> status == ActionStatus.NOT_STARTED || status == ActionStatus.ALREADY_DONE)
+                        .isEmpty())
+                .anyMatch(index -> detectCompletedUndo(actions, index, step.index(), journal)
+                        .isEmpty());
     }
 
     /** Returns whether a host's journal shows that an action has changed the host and has not been undone. */

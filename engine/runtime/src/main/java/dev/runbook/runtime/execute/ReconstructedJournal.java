@@ -122,13 +122,13 @@ final class ReconstructedJournal {
             return false;
         }
         int checkpoint = findLastCheckpointUpTo(findLastStartedStep());
-        // A pause proves that the rollback is complete, although some actions have no undo.
+        // A pause proves that the rollback is complete, even if some undo actions have left no record.
         int lastKept = journal.hasEntryWithText(RunProgressJournalEntries.PAUSED)
                 ? findLastCheckpointSeenBy(host)
                 : Integer.MAX_VALUE;
         return plan.steps().stream()
                 .filter(step -> step.index() > checkpoint && step.index() <= lastKept)
-                .anyMatch(step -> NodeJournalReconciler.hasActionInEffect(step, host, journal));
+                .anyMatch(step -> NodeJournalReconciler.hasActionToUndo(step, host, journal));
     }
 
     /** The steps before a checkpoint may have run in an earlier attempt, which only the host's own journal can confirm. */

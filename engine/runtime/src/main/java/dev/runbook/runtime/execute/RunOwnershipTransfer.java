@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -143,7 +144,11 @@ public final class RunOwnershipTransfer {
         return !hasCommitRecord(journal)
                 && plan.steps().stream()
                         .filter(step -> step.roles().contains(StepExecutionRole.STOPS_MEMBERS))
-                        .anyMatch(step -> NodeJournalReconciler.hasActionInEffect(step, host, current));
+                        .anyMatch(step -> IntStream.range(
+                                        0, step.actionsOn(host).size())
+                                .filter(index -> step.actionsOn(host).get(index).hasEffectToUndo())
+                                .anyMatch(index -> NodeJournalReconciler.isInEffect(
+                                        step.actionsOn(host), index, step.index(), current)));
     }
 
     /** Returns whether a host's journal shows that a rollback began there. */
