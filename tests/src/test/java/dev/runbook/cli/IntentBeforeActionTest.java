@@ -54,6 +54,9 @@ class IntentBeforeActionTest {
     void syncsEveryIntentBeforeItsChangeAndBeforeItsUndo() throws IOException {
         var calls = traceRun();
         int failure = indexOf(calls, 0, "^write.*journal.jsonl>.*rollback");
+        assertThat(calls.subList(0, indexOf(calls, 0, "^write.*journal.jsonl>")))
+                .withFailMessage("the directory of the run is not synced before the journal is written")
+                .anyMatch(call -> call.matches("fsync\\(\\d+<[^>]*/state/[^>]*runs>.*= 0"));
 
         for (int step = 0; step <= FILE_STEPS; step++) {
             // A hard link to the original does not change the target. A mode is set through a descriptor.

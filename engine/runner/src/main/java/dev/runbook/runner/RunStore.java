@@ -287,7 +287,7 @@ public record RunStore(Path directory) {
     }
 
     void markAbandoned(String run, String overwritingRun) throws IOException {
-        Files.writeString(runDirectory(run).resolve(ABANDONED), overwritingRun + "\n");
+        writeMarker(run, ABANDONED, overwritingRun);
     }
 
     /** Returns whether a run can never finish, because a later run has committed changes to the same paths. */

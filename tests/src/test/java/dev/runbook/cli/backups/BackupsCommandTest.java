@@ -70,6 +70,18 @@ class BackupsCommandTest {
     }
 
     @Test
+    void writesMetricsToDirectoryThatCannotBeRead() throws Exception {
+        var drop = Files.createDirectory(directory.resolve("drop"));
+        Files.setAttribute(drop, "unix:mode", 0333);
+        new CliRunner(directory.resolve("state"))
+                .runUnder(
+                        List.of("setpriv", "--bounding-set=-dac_override,-dac_read_search"),
+                        List.of("backups", "status", prod, "--metrics", drop + "/runbook.prom"))
+                .expect(ExitCode.DONE);
+        assertThat(drop.resolve("runbook.prom")).content().contains("runbook_backup_latest_timestamp_seconds");
+    }
+
+    @Test
     void fetchesLatestVerifiedBackup() throws Exception {
         run("verify", prod + "/" + older).expect(ExitCode.DONE);
         assertThat(run("verify", prod, "-i", "h1,").expect(ExitCode.BAD_INPUT).stderr())

@@ -2,6 +2,7 @@ package dev.runbook.formats.io;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -52,9 +53,17 @@ public final class DurableFile {
         }
     }
 
-    /** Syncs the directory in which a path has been created or deleted. */
+    /** Syncs the directory in which a path has been created or deleted, if the user may read that directory. */
     public static void syncParent(Path path) throws IOException {
-        sync(path.toAbsolutePath().resolveSibling("."), StandardOpenOption.READ);
+        var directory = path.toAbsolutePath().resolveSibling(".");
+        try {
+            sync(directory, StandardOpenOption.READ);
+        } catch (AccessDeniedException e) {
+            // A drop directory with a mode such as 1733 accepts files, but cannot be opened for a sync.
+            if (!Files.isWritable(directory)) {
+                throw e;
+            }
+        }
     }
 
     private static void sync(Path path, StandardOpenOption access) throws IOException {
