@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a copy of the {@code ./test} script in a directory where Maven and the installers are replaced by stubs. */
 class TestScriptTest {
     private static final String REPORT = "module/target/surefire-reports/TEST-example.LazyTest.xml";
+    private static final String PASSING_MAVEN = "echo \"mvn $*\"; echo '<testcase name=\"a\"/>' >" + REPORT;
 
     @TempDir
     private Path checkout;
@@ -28,7 +29,7 @@ class TestScriptTest {
         for (var installer : List.of("bin/apt-get", "fleet/setup", "fleet/etcd", "fleet/sshd", "fleet/ansible")) {
             writeScript(installer, ":");
         }
-        writeScript("mvnw", "echo \"mvn $*\"");
+        writeScript("mvnw", PASSING_MAVEN);
         writeScript("bin/id", "echo 0");
         writeScript("fleet/images/get-kubernetes", "echo /opt/kubernetes/bin");
         write("module/RestoreTest.java", tag("kubernetes") + tag("smoke"));
@@ -71,13 +72,14 @@ class TestScriptTest {
     }
 
     @Test
-    void failsThoroughPartThatRunsNoTest() throws Exception {
-        var empty = run("", "--thorough", "long");
-        writeScript("mvnw", "echo '<testcase name=\"a\"/>' >" + REPORT);
-
-        assertThat(empty.status()).isEqualTo(1);
-        assertThat(empty.output()).endsWith("FAILED: no test has run\n");
+    void failsSuiteThatRunsNoTest() throws Exception {
         assertThat(run("", "--thorough", "long").status()).isZero();
+        writeScript("mvnw", ":");
+
+        for (var empty : List.of(run("", "--thorough", "long"), run("", "--all", "-Dtest=Typo"), run(""))) {
+            assertThat(empty.status()).isEqualTo(1);
+            assertThat(empty.output()).endsWith("FAILED: no test has run\n");
+        }
     }
 
     @Test
@@ -106,7 +108,7 @@ class TestScriptTest {
 
     @Test
     void runsTestsAndThenFailsWhenStaticAnalysisFails() throws Exception {
-        writeScript("mvnw", "case $* in *-Plint*) echo '[WARNING] /A.java: unused'; exit 1 ;; esac; echo \"mvn $*\"");
+        writeScript("mvnw", "case $* in *-Plint*) echo '[WARNING] /A.java: unused'; exit 1 ;; esac; " + PASSING_MAVEN);
 
         var result = run("", "--all");
 
