@@ -127,6 +127,8 @@ class SystemdLifeTest implements CompletionCheck.Subject {
         checkCluster();
 
         long lastLost = ledger.awaitWrite();
+        // A data directory may contain files that etcd has not created.
+        run(last, "cd /var/lib/etcd/default; mkdir lost+found; touch notes.txt");
         apply("restore-before-upgrade", "snapshot=" + snapshot, "version=3.4.23", "retained_by=" + upgraded.runId());
         ledger.acceptRestore(fleet, kept, firstLost, lastLost);
         assertRuns(DebianSuite.BOOKWORM);

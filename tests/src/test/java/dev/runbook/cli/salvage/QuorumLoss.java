@@ -47,9 +47,17 @@ public final class QuorumLoss {
         kill(upToDate);
         runOn(lost, "rm -rf /var/lib/etcd/default/member");
         nodes.forEach(node -> runOn(node, "rm $f; systemctl daemon-reload"));
-        // An isolated member keeps increasing its Raft term in failed elections, so a high term does not indicate newer
-        // data.
-        runOn(lagging, "systemctl start --no-block etcd; sleep 5");
+        // Without pre-vote, an isolated member increases its Raft term in every failed election, so a high term does
+        // not
+        // indicate newer data.
+        runOn(lagging, """
+            systemctl set-environment ETCD_PRE_VOTE=false
+            systemctl start --no-block etcd
+            until [ "$(journalctl -o cat "_PID=$(systemctl show -P MainPID etcd)" | grep -c 'became candidate')" -ge 3 ]; do
+                sleep 0.5
+            done
+            systemctl unset-environment ETCD_PRE_VOTE
+            """);
 
         var databaseOnlySnapshot = directory.resolve("alone.db");
         var plan = program.run(members.applyArguments(

@@ -85,6 +85,24 @@ class UpgradePlanTest {
                 .containsExactly("3.5.16");
     }
 
+    /** An old etcd must not start on data that the cluster has already converted to the next minor version. */
+    @Test
+    void checksClusterVersionBeforeRollingBackMinorUpgrade() throws IOException {
+        var plan = SamplePlans.requirePlan(planUpgrade(staticPodCluster("3.5.30"), "version=3.6.14"));
+
+        for (var host : List.of("cp1", "cp2", "cp3")) {
+            assertThat(actions(plan, "upgrade-etcd", host))
+                    .anyMatch(action -> action
+                                    instanceof
+                                    WaitForProbeAction(
+                                            ControlPlaneProbe.MemberRollbackSafetyProbe probe,
+                                            var _,
+                                            var when)
+                            && when == ActionExecutionPhase.BACKWARD
+                            && probe.version().equals("3.5"));
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"3.6.8, cp3", "3.6.14, cp3 cp2 cp1"})
     void upgradesOutdatedMemberFirst(String version, String order) throws IOException {
