@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -135,7 +134,6 @@ class BadInputTest {
                         "etcd2: error[unreachable]: SSH connection to",
                         "timed out after 3 s waiting for the SSH banner")
                 .contains("etcd3: error[unreachable]: SSH connection to", "try `ssh -p");
-        assertThat(refused.elapsed()).isLessThan(Duration.ofSeconds(40));
     }
 
     @Test

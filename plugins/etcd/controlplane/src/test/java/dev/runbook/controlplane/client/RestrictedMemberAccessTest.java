@@ -29,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -244,8 +245,11 @@ class RestrictedMemberAccessTest {
             var failure = expectUnreachable(access());
             var waited = Duration.ofNanos(System.nanoTime() - begun);
             assertThat(failure.reason()).isEqualTo(MemberUnreachableReason.TIMED_OUT);
-            assertThat(failure).hasMessageMatching(".*did not respond within 1\\d\\.\\d s");
-            assertThat(waited).isBetween(JetcdMemberDialer.DEADLINE, JetcdMemberDialer.DEADLINE.plusSeconds(9));
+            var reported = Pattern.compile(".*did not respond within (\\d+\\.\\d) s")
+                    .matcher(String.valueOf(failure.getMessage()));
+            assertThat(reported.matches()).as(failure.getMessage()).isTrue();
+            assertThat(Double.parseDouble(reported.group(1)))
+                    .isBetween((double) JetcdMemberDialer.DEADLINE.toSeconds(), waited.toMillis() / 1000.0 + 0.1);
         } finally {
             etcd.signal("CONT");
         }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,19 +74,15 @@ class SnapshotFuzzTest {
         assertThat(rejected).isGreaterThan(inputs / 10).isLessThan(inputs);
     }
 
-    /**
-     * Checks that a fuzzed snapshot is read within the time limit. A second attempt is allowed, because a pause of the
-     * JVM or the machine may delay the first attempt.
-     */
+    /** Checks that a fuzzed snapshot is read within the limit of CPU time, which other work on the machine does not use up. */
     private boolean readWithinLimit(byte[] damaged, long seed) throws IOException {
-        for (int attempt = 1; attempt <= 2; attempt++) {
-            long start = System.nanoTime();
-            boolean isRead = read(damaged, seed);
-            if (System.nanoTime() - start < LIMIT.toNanos()) {
-                return isRead;
-            }
-        }
-        throw new AssertionError("seed " + seed + " took longer than " + LIMIT);
+        var threads = ManagementFactory.getThreadMXBean();
+        long start = threads.getCurrentThreadCpuTime();
+        boolean isRead = read(damaged, seed);
+        assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - start))
+                .as("the CPU time for seed %d", seed)
+                .isLessThan(LIMIT);
+        return isRead;
     }
 
     private boolean read(byte[] bytes, long seed) throws IOException {
