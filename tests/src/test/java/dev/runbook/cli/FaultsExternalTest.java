@@ -107,6 +107,7 @@ public class FaultsExternalTest {
     }
 
     @Test
+    @Tag("smoke")
     void rollsBackRestoreWhenMemberFailsToStart(@TempDir Path directory) {
         harness.assertFailsAndRollsBack(corruptDatabaseFault(), directory);
     }

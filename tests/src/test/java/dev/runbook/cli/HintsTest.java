@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import picocli.CommandLine;
@@ -30,6 +31,7 @@ import picocli.CommandLine;
  * exists. docs/maintainers/hints.md records whether each hint works.
  */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class HintsTest {
     private static final Path HINTS = CliRunner.home().resolve("docs/maintainers/hints.md");
     private static final String MUTATING_HINTS_HEADING = "## Hints that change state";

@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a template, an expression or a regular expression that needs too much fails the plan at its line. */
+@Tag("slow")
 class EvaluationLimitsTest extends LocalShellsTestBase {
     private static final String TEMPLATE_STEP = "steps: [{template: {src: t.j2, dest: DIR/out}}]";
     private static final String LETTERS = "a".repeat(60);

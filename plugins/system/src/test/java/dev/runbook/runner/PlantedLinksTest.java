@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Steps and their undo actions on a host where the account 65534 owns {@code home}, and root owns {@code vault}. */
 @Tag("root")
+@Tag("slow")
 class PlantedLinksTest extends LocalShellsTestBase {
     private static final String AS_ACCOUNT = "setpriv --reuid=65534 --regid=65534 --clear-groups";
     private static final String FAIL = "command: {argv: ['false'], read_only: true}";

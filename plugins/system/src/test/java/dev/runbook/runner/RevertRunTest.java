@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the revert of finished runs, apart from the file trees that {@code RevertSequencesTest} generates. */
+@Tag("slow")
 class RevertRunTest extends LocalShellsTestBase {
     private static final String WRITE =
             "steps: [copy: {dest: 'DIR/{{ inventory_hostname }}.txt', content: %s, mode: '0644'}]";
@@ -209,6 +210,18 @@ class RevertRunTest extends LocalShellsTestBase {
         revert(applyWithSecrets(steps), Optional.empty());
 
         assertThat(file).hasContent("first-value");
+    }
+
+    @Test
+    void retainsNoSecretInTreeThatLaterStepRemoved() throws Exception {
+        runShell("mkdir -p tree/sub; echo public >tree/sub/other");
+
+        var run = applyWithSecrets(List.of(
+                WRITE_SECRET.formatted("second").replace("DIR/file", "DIR/tree/sub/file"),
+                "{hosts: a, file: {path: DIR/tree, state: absent}}"));
+
+        assertThat(runShell("cd host-a/runs/" + run + "; ls path-*.files/original/sub"))
+                .isEqualTo("other\n");
     }
 
     @Test

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * jump hosts.
  */
 @Tag("root")
+@Tag("slow")
 class OpenSshSettingsTest extends SshConfigTestBase {
     OpenSshSettingsTest() {
         super(HostConnectionConfig.SshConnection.SshClientType.BUILT_IN);

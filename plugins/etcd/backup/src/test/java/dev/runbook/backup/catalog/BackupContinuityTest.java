@@ -26,12 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backs up real members whose data is lost, and checks which backups are flagged and kept. */
+@Tag("slow")
 class BackupContinuityTest {
     private static final RetentionPolicy LAST_ONE =
             new RetentionPolicy(Map.of(RetentionInterval.LAST, 1), Optional.empty(), Optional.of(1L));

@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.OptionalLong;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** Checks that any corrupted file is either read or rejected as an invalid snapshot within seconds of CPU time. */
+@Tag("slow")
 class SnapshotCorruptionPropertyTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static byte[] validSnapshot = new byte[0];

@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
  * text or a problem. Neither may throw an unchecked exception. Use {@code -Dconfigurations=1000000} to set the number
  * of attempts and {@code -Dconfigurations.seed} to change the seed.
  */
+@Tag("slow")
 class HostConfigurationsTest {
     private static final int ATTEMPTS = Integer.getInteger("configurations", 4_000);
     private static final long SEED = Long.getLong("configurations.seed", 20_261_127L);

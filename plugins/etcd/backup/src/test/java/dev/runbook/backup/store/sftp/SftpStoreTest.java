@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the store contract tests against a real OpenSSH server. */
 @Tag("root")
+@Tag("slow")
 class SftpStoreTest extends StoreContractTest {
     @TempDir
     static Path directory;
