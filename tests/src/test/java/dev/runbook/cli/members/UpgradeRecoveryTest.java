@@ -6,6 +6,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestCluster;
@@ -32,14 +33,21 @@ class UpgradeRecoveryTest {
     void finishesFailedUpgradeAfterClusterVersionHasIncreased() throws IOException {
         var binaries = "binaries=" + EtcdTestBinaries.extract(DebianSuite.TRIXIE, directory);
         var version = "version=" + DebianSuite.TRIXIE.etcdVersion();
-        // Make the run fail after 8 s. The leader raises the cluster version within 5 s, so the version has changed
-        // before the failure.
-        var failsBeforeCommit = Files.writeString(
-                directory.resolve("upgrade.yml"),
-                Files.readString(UPGRADE)
-                        .replace(
-                                "  - name: Commit\n",
-                                "  - wait-for: {path: /root/proceed}\n    timeout: 8s\n  - name: Commit\n"));
+        var failsBeforeCommit = RunbookText.shipped("upgrade-etcd.yml")
+                .insertBefore("Commit", """
+                    - name: Fail once the leader has raised the cluster version
+                      command:
+                        read_only: true
+                        argv:
+                          - sh
+                          - -c
+                          - |
+                            cd /etc/etcd/pki
+                            until curl -s --cacert ca.crt --cert peer.crt --key peer.key https://127.0.0.1:2379/version |
+                                grep -q '"etcdcluster":"3.5'; do sleep 0.5; done
+                            test -e /root/proceed
+                    """)
+                .writeTo(directory);
         var members = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.BOOKWORM, 3));
         try (var fleet = members.fleet()) {
             members.awaitHealthy();
