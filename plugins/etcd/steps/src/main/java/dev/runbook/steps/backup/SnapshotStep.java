@@ -204,12 +204,16 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                 || !context.isStateFlagSetByLaterStep(ControlPlaneFlag.SWITCHED)) {
             return Optional.empty();
         }
-        return Optional.of(skipSnapshot(
+        // The summary of a plan omits a step without actions, so the note alone would not reach the operator.
+        var problem = Problem.onCommandLine(
+                NO_SAFETY_SNAPSHOT,
                 "no snapshot is saved on the controller, because the database (" + size / 1_000_000
-                        + " MB) is larger than "
-                        + limitMegabytes + " MB. The current data is retained on " + String.join(", ", copies)
+                        + " MB) is larger than " + limitMegabytes + " MB",
+                "the current data is retained on " + String.join(", ", copies));
+        return Optional.of(skipSnapshot(
+                problem.summary() + ". The current data is retained on " + String.join(", ", copies)
                         + ", and `runbook revert` can restore it from there",
-                List.of()));
+                List.of(problem.asWarning())));
     }
 
     /** Returns a timeout based on the size of the member's database, because no fixed timeout suits all sizes. */

@@ -69,6 +69,9 @@ class LargeDataTest {
                 plans.planBundled("restore.yml", plans.snapshotInput(), "safety_snapshot_max_mb=" + limit));
 
         assertThat(actions(plan).anyMatch(StreamSnapshot.class::isInstance)).isEqualTo(saved);
+        assertThat(plan.warnings())
+                .filteredOn(warning -> warning.summary().startsWith("no snapshot is saved on the controller"))
+                .hasSize(saved ? 0 : 1);
     }
 
     @Test
