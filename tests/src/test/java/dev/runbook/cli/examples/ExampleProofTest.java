@@ -77,7 +77,10 @@ class ExampleProofTest {
     @Tag("thorough")
     @Test
     void reportsMissingUndoActionInBrokenRunbook() throws IOException {
-        assertThat(proveVariant("undo: [dpkg, --configure, --pending, --force-confold]", "irreversible: true"))
+        assertThat(
+                        proveVariant(
+                                "undo: [dpkg, --configure, --pending, --force-confold]",
+                                "irreversible: true\n        allow: [{rule: RB112, reason: The simulation must find the mistake.}]"))
                 .contains("VIOLATION: missing undo");
     }
 
@@ -94,6 +97,7 @@ class ExampleProofTest {
                 .replace("serial: 1", "serial: 2")
                 .replaceFirst(" +- restart-etcd: .*\n", """
                     - command: {argv: [systemctl, stop, etcd], undo: [systemctl, start, etcd]}
+                      allow: [{rule: RB119, reason: The simulation must find the outage.}]
                     - command: {argv: [systemctl, start, etcd], undo: [systemctl, stop, etcd]}
                     """.indent(6));
         var inventory = Files.writeString(directory.resolve("external.yml"), """

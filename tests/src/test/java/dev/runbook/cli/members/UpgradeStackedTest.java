@@ -134,7 +134,8 @@ class UpgradeStackedTest {
                 .run(members.applyArguments(runbook, LoginAccount.OPS, "version=" + DebianSuite.FORKY.etcdVersion()))
                 .expect(ExitCode.ROLLED_BACK);
 
-        assertThat(run.stdout()).containsPattern("(?m)^ +cp2 +ok").contains("failed on cp3");
+        assertThat(run.stdout())
+                .containsPattern("failed on cp3, step \\d+ \\(Upgrade the members \\(3 of 3: cp3\\)\\)");
         before.assertUnchanged(members);
     }
 
