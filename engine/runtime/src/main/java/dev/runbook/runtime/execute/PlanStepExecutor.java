@@ -16,19 +16,24 @@ import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.RunState.ActionStatus;
 import dev.runbook.runtime.journal.StepState;
 import dev.runbook.transport.LockLostException;
+import dev.runbook.transport.Node;
+import dev.runbook.transport.NodeJournal;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeSet;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -417,24 +422,25 @@ final class PlanStepExecutor {
      */
     private Map<String, StopCause> commitRun(RunPlan.Step step) {
         log.write(new RunEvent.CommitBegan(clock.instant(), step.index()));
-        var results = NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
-            try {
-                var journal = fleet.node(host).readJournal(claim.run());
-                var reboot = new NodeJournalReconciler(
-                                Map.of(host, journal), log.state().attempt())
-                        .findRebootedHost(log.state())
-                        .filter(_ -> new RollbackPrecheck(fleet).canRollBack(log.state()));
-                if (reboot.isEmpty()) {
-                    fleet.node(host).appendJournalNote(claim, ReconstructedJournal.COMMIT_NOTE);
-                }
-                return reboot;
-            } catch (LockLostException e) {
-                throw log.markLockLost(String.valueOf(e.getMessage()));
-            } catch (NodeUnreachableException e) {
-                return Optional.<StopCause>of(
-                        new StopCause.HostLost(step.index(), step.name(), host, String.valueOf(e.getMessage())));
-            }
-        });
+        var journals = new ConcurrentHashMap<String, NodeJournal>();
+        var unread = NodeSet.runInParallel(
+                fleet.nodes().keySet(),
+                host -> sendCommitRequest(step, host, node -> journals.put(host, node.readJournal(claim.run()))));
+        var reboots = new HashMap<String, StopCause>();
+        journals.forEach((host, journal) -> new NodeJournalReconciler(
+                        Map.of(host, journal), log.state().attempt())
+                .findRebootedHost(log.state())
+                .ifPresent(cause -> reboots.put(host, cause)));
+        // The check probes every host, so it must not run next to other requests.
+        if (!reboots.isEmpty() && !new RollbackPrecheck(fleet).canRollBack(log.state())) {
+            reboots.clear();
+        }
+        var results = NodeSet.runInParallel(
+                fleet.nodes().keySet(),
+                host -> Objects.requireNonNull(unread.get(host))
+                        .or(() -> Optional.ofNullable(reboots.get(host)))
+                        .or(() -> sendCommitRequest(
+                                step, host, node -> node.appendJournalNote(claim, ReconstructedJournal.COMMIT_NOTE))));
         var failures = new LinkedHashMap<String, StopCause>();
         results.forEach((host, cause) -> cause.ifPresent(reason -> failures.put(host, reason)));
         if (failures.isEmpty()) {
@@ -448,6 +454,22 @@ final class PlanStepExecutor {
                     ReconstructedJournal.ROLLBACK_NOTE);
         }
         return failures;
+    }
+
+    @FunctionalInterface
+    private interface CommitRequest {
+        void sendTo(Node node) throws NodeUnreachableException;
+    }
+
+    private Optional<StopCause> sendCommitRequest(RunPlan.Step step, String host, CommitRequest request) {
+        try {
+            request.sendTo(fleet.node(host));
+            return Optional.empty();
+        } catch (LockLostException e) {
+            throw log.markLockLost(String.valueOf(e.getMessage()));
+        } catch (NodeUnreachableException e) {
+            return Optional.of(new StopCause.HostLost(step.index(), step.name(), host, String.valueOf(e.getMessage())));
+        }
     }
 
     private RunOutcome.UnresolvedAction describeSkippedStep(String host, RunPlan.Step step) {
