@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * A host on which runbook executes actions. Real and simulated hosts share this interface. Only one thread at a time
- * may call its methods, except for {@link #cancel}.
+ * may call its methods, except for {@link #cancel}. While no batch is executed, several threads may read from the host.
  */
 public interface Node extends HostConnection, AutoCloseable {
 

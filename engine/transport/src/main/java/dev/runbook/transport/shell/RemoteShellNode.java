@@ -60,6 +60,9 @@ public final class RemoteShellNode implements Node {
     /** Each reader needs a session, and sshd allows ten on a connection by default (MaxSessions). */
     private final Semaphore relayPermits = new Semaphore(4, true);
 
+    /** Lets only one thread reconnect. {@link #cancel} and {@link #close} never wait for this lock. */
+    private final Object connectionLock = new Object();
+
     private volatile @Nullable NodeConnection link;
     private volatile @Nullable RunningBatch running;
     private volatile @Nullable RemoteShellSession bulk;
@@ -121,10 +124,8 @@ public final class RemoteShellNode implements Node {
         return name;
     }
 
-    /** Executes the queries on the host. Concurrent calls run one at a time. */
     @Override
-    public synchronized List<HostQueryResult> query(List<HostQuery> queries, Duration deadline)
-            throws NodeUnreachableException {
+    public List<HostQueryResult> query(List<HostQuery> queries, Duration deadline) throws NodeUnreachableException {
         return runWithShell(shell -> new QueryExecution(shell, secrets, deadline, queries).run());
     }
 
@@ -387,13 +388,15 @@ public final class RemoteShellNode implements Node {
             // The rollback is using the connection.
             throw new NodeUnreachableException("the action on " + name + " was stopped", "try again");
         }
-        var current = link;
-        if (current == null || !current.shell().isAlive()) {
-            dropConnection();
-            current = connector.connect(start);
-            link = current;
+        synchronized (connectionLock) {
+            var current = link;
+            if (current == null || !current.shell().isAlive()) {
+                dropConnection();
+                current = connector.connect(start);
+                link = current;
+            }
+            return current;
         }
-        return current;
     }
 
     private void dropConnection() {
@@ -410,7 +413,8 @@ public final class RemoteShellNode implements Node {
         T apply(RemoteShellSession shell) throws ShellDisconnectedException, NodeUnreachableException;
     }
 
-    private <T> T runWithShell(ShellOperation<T> work) throws NodeUnreachableException {
+    /** Concurrent calls run one at a time, because each would otherwise take the other's responses. */
+    private synchronized <T> T runWithShell(ShellOperation<T> work) throws NodeUnreachableException {
         try {
             return work.apply(ensureConnected().shell());
         } catch (ShellDisconnectedException e) {

@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,31 @@ import org.junit.jupiter.api.Timeout;
 /** Contract tests for all shell-based nodes. The node runs locally, so the tests can inspect its files directly. */
 @Timeout(60)
 public abstract class ShellNodeContractTest extends ShellJournalContract {
+    /** {@code doctor} samples the latency of a host while it reads that host's journals. */
+    @Test
+    void answersConcurrentReadsSeparately() throws Exception {
+        var file = Files.writeString(work.resolve("sampled"), "12345");
+        var journal = node.readJournal(RUN).records();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var sampler = threads.submit(() -> {
+                for (int count = 0; count < 20; count++) {
+                    assertThat(node.query(List.of(new HostQuery.FileStatQuery(file.toString())), TIMEOUT))
+                            .singleElement()
+                            .isInstanceOfSatisfying(
+                                    HostQueryResult.PathInfo.class,
+                                    info -> assertThat(info.size()).isEqualTo(5));
+                }
+                return true;
+            });
+            while (!sampler.isDone()) {
+                assertThat(node.readJournal(RUN).records()).isEqualTo(journal);
+                // The monitor of the node is not fair.
+                Thread.sleep(1);
+            }
+            assertThat(sampler.get()).isTrue();
+        }
+    }
+
     @Test
     void detectsFileLockHeldByAnotherProcess() throws Exception {
         Files.writeString(work.resolve("db"), "");
