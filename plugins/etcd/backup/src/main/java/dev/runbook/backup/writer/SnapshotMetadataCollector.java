@@ -25,6 +25,8 @@ import java.util.concurrent.FutureTask;
  */
 final class SnapshotMetadataCollector implements AutoCloseable {
     private final FutureTask<BackupManifest.Snapshot> task;
+    private final Thread thread;
+    private volatile boolean closed;
 
     SnapshotMetadataCollector(
             BackupWriter.SnapshotStreamSource source,
@@ -36,10 +38,11 @@ final class SnapshotMetadataCollector implements AutoCloseable {
             var members = member.listMembers();
             this.task = new FutureTask<>(() -> collectMetadata(source, earlier, status, members, revision.read()));
         }
+        this.thread = Thread.ofVirtual().name("facts").unstarted(task);
     }
 
     void start() {
-        Thread.ofVirtual().name("facts").start(task);
+        thread.start();
     }
 
     /** Waits for the snapshot metadata. The wait is bounded because every request to the member has a deadline. */
@@ -57,12 +60,19 @@ final class SnapshotMetadataCollector implements AutoCloseable {
         }
     }
 
+    /** Waits for the current request, which may use the host's shell. An interrupt would close that shell. */
     @Override
     public void close() {
-        task.cancel(true);
+        closed = true;
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            thread.interrupt();
+            Thread.currentThread().interrupt();
+        }
     }
 
-    private static BackupManifest.Snapshot collectMetadata(
+    private BackupManifest.Snapshot collectMetadata(
             BackupWriter.SnapshotStreamSource source,
             Optional<BackupContinuity> earlier,
             EtcdMemberClient.MemberStatusReport status,
@@ -101,7 +111,10 @@ final class SnapshotMetadataCollector implements AutoCloseable {
      * Runs the given query on the etcd member that sent the snapshot. Returns empty if the member times out or the
      * snapshot's revision has been compacted.
      */
-    private static <T> Optional<T> tryQueryMember(BackupWriter.SnapshotStreamSource source, MemberQuery<T> query) {
+    private <T> Optional<T> tryQueryMember(BackupWriter.SnapshotStreamSource source, MemberQuery<T> query) {
+        if (closed) {
+            return Optional.empty();
+        }
         try (var member = source.openMember()) {
             return Optional.of(query.execute(member));
         } catch (MemberUnreachableException | NodeUnreachableException unreachable) {
