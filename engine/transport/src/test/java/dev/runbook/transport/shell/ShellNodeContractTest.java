@@ -37,16 +37,17 @@ public abstract class ShellNodeContractTest extends ShellJournalContract {
     /** {@code doctor} samples the latency of a host while it reads that host's journals. */
     @Test
     void answersConcurrentReadsSeparately() throws Exception {
-        var file = Files.writeString(work.resolve("sampled"), "12345");
+        var file = Files.writeString(work.resolve("sampled"), "12345").toString();
+        List<HostQuery> queries = List.of(
+                new HostQuery.TextFileQuery(file, 100),
+                new HostQuery.RealPathQuery(file),
+                new HostQuery.DirectoryListingQuery(work.toString()));
+        var answers = node.query(queries, TIMEOUT);
         var journal = node.readJournal(RUN).records();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var sampler = threads.submit(() -> {
                 for (int count = 0; count < 20; count++) {
-                    assertThat(node.query(List.of(new HostQuery.FileStatQuery(file.toString())), TIMEOUT))
-                            .singleElement()
-                            .isInstanceOfSatisfying(
-                                    HostQueryResult.PathInfo.class,
-                                    info -> assertThat(info.size()).isEqualTo(5));
+                    assertThat(node.query(queries, TIMEOUT)).isEqualTo(answers);
                 }
                 return true;
             });
