@@ -75,7 +75,7 @@ class RealSizeTest {
                 assertThat(files.mapToLong(file -> file.toFile().length()).sum())
                         .isLessThan(5_000_000);
             }
-            assertThat(restored.stdout()).contains("no snapshot is saved on the controller");
+            assertThat(restored.stderr()).contains("no snapshot is saved on the controller");
 
             run(members.argumentsForRun("revert", restored.runId()), ExitCode.DONE);
 
