@@ -414,7 +414,7 @@ class SystemdLifeTest implements CompletionCheck.Subject {
         return Files.exists(binaries) ? binaries : EtcdTestBinaries.extract(suite, directory);
     }
 
-    /** Asks the binary, because the upcoming Debian release may get another patch version at any time. */
+    /** Returns the output of {@code etcd --version}, because Debian testing may update its etcd package at any time. */
     private String readVersion(DebianSuite suite) throws IOException {
         var process = new ProcessBuilder(extractBinaries(suite).resolve("etcd").toString(), "--version").start();
         try (var output = process.inputReader()) {

@@ -139,7 +139,7 @@ final class NodeJournalReconciler {
         };
     }
 
-    /** Returns whether a host's journal shows an action of a step that has begun, and whose undo is still due. */
+    /** Returns whether a host's journal shows that an action of the step has started and has not been undone. */
     static boolean hasActionToUndo(RunPlan.Step step, String host, NodeJournal journal) {
         var actions = step.actionsOn(host);
         return IntStream.range(0, actions.size())

@@ -74,7 +74,7 @@ class SnapshotFuzzTest {
         assertThat(rejected).isGreaterThan(inputs / 10).isLessThan(inputs);
     }
 
-    /** Checks that a fuzzed snapshot is read within the limit of CPU time, which other work on the machine does not use up. */
+    /** Checks that reading a fuzzed snapshot stays within a CPU time limit, which does not depend on system load. */
     private boolean readWithinLimit(byte[] damaged, long seed) throws IOException {
         var threads = ManagementFactory.getThreadMXBean();
         long start = threads.getCurrentThreadCpuTime();
