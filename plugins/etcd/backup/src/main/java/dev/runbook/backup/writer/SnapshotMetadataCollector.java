@@ -21,7 +21,7 @@ import java.util.concurrent.FutureTask;
 /**
  * Collects the metadata for a snapshot's manifest. The member's status is read before the snapshot is sent. The HashKV
  * and object counts are queried in the background during the upload and its verification, because the member may have
- * to hash gigabytes. The backup is valid without the hash and counts. Closing the collector cancels a pending query.
+ * to hash gigabytes. The backup is valid without the hash and counts. Closing the collector skips the remaining queries.
  */
 final class SnapshotMetadataCollector implements AutoCloseable {
     private final FutureTask<BackupManifest.Snapshot> task;
