@@ -117,6 +117,9 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     @Order(1)
     @Completes({"backup", "upgrade-etcd", "restore-before-upgrade"})
     void undoesMinorUpgradeWithSnapshot() throws IOException {
+        assertThat(readVersion(DebianSuite.FORKY))
+                .as("the etcd of Debian testing; once it is 3.6, upgrade to it from trixie's version, not from 3.4")
+                .startsWith("3.5.");
         long kept = ledger.awaitWrite();
         var snapshot = backUp("before-upgrade.db");
         long firstLost = ledger.awaitWrite();
