@@ -153,6 +153,27 @@ class TamperedTakeoverTest {
                 .contains("this host still has changes from before that retry");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"paused", "partly applied"})
+    void undoesChangesAlthoughAnotherHostClaimsStopAtCheckpoint(String note) throws IOException {
+        applyUntilKilled(STEP_ON_A, CHECKPOINT, UNDOABLE_STEP_ON_B, KILL_CONTROLLER);
+        appendToJournalOnA("1 note " + note);
+
+        var result = takeOver("rollback");
+
+        assertThat(directory.resolve("undone")).as(result.toString()).exists();
+    }
+
+    @Test
+    void doesNotForgetChangesBecauseAnotherHostClaimsRollbackAcrossCheckpoint() throws IOException {
+        applyUntilKilled(STEP_ON_A, CHECKPOINT, UNDOABLE_STEP_ON_B, KILL_CONTROLLER);
+        // This record claims that the undo of the first step has started.
+        appendToJournalOnA("1 refused 1000000");
+
+        assertThat(takeOver("rollback").expect(ExitCode.PREFLIGHT).stderr())
+                .contains("this host still has changes from after that checkpoint");
+    }
+
     @Test
     void doesNotRevertWithRunbookAndInputsThatOnlyHostRecorded() throws IOException {
         applyAndKill("{commit: }");

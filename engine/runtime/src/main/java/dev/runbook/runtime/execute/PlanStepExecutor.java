@@ -451,7 +451,7 @@ final class PlanStepExecutor {
                     results.keySet().stream()
                             .filter(host -> !failures.containsKey(host))
                             .toList(),
-                    ReconstructedJournal.ROLLBACK_NOTE);
+                    ReconstructedJournal.COMMIT_REVOKED_NOTE);
         }
         return failures;
     }

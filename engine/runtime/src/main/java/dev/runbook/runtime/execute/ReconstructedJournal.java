@@ -28,9 +28,12 @@ final class ReconstructedJournal {
     static final String COMMIT_NOTE = "commit";
 
     /**
-     * The journal note that is written before a rollback starts. It prevents a run whose commit record reached only
-     * some hosts from being treated as committed.
+     * The journal note that cancels a commit record that did not reach every host. It does not imply a rollback, because
+     * the run may stop instead, and a resumed run may then commit again.
      */
+    static final String COMMIT_REVOKED_NOTE = "commit revoked";
+
+    /** The journal note that is written before a rollback starts, if the undo actions may reach only some hosts. */
     static final String ROLLBACK_NOTE = "rollback";
 
     /** The prefix of a journal note that records a step's index and start time. */
@@ -69,7 +72,7 @@ final class ReconstructedJournal {
 
     CommitStatus determineCommitStatus() {
         long commitRecords = journals.values().stream()
-                .filter(journal -> journal.hasEntryWithText(COMMIT_NOTE))
+                .filter(ReconstructedJournal::containsCommit)
                 .count();
         if (hasRollbackStarted() || commitRecords == 0) {
             return commitRecords == 0 ? CommitStatus.NO : CommitStatus.BEGUN;
@@ -90,7 +93,7 @@ final class ReconstructedJournal {
             return Optional.empty();
         }
         var commit = determineCommitStatus();
-        if (commit == CommitStatus.YES && !journal.hasEntryWithText(COMMIT_NOTE)) {
+        if (commit == CommitStatus.YES && !containsCommit(journal)) {
             return Optional.of(
                     "another host's journal shows that the run is committed, but this host has no commit record");
         }
@@ -99,9 +102,16 @@ final class ReconstructedJournal {
             return Optional.of(
                     "this host has executed steps after the commit, but another host's journal denies the commit");
         }
-        if (hasChangeThatRetryWouldHide(host)) {
+        var ownRecords = Objects.requireNonNull(journalsOfOwnAttempt.get(host));
+        // A retry follows a complete rollback to the checkpoint.
+        if (RunProgressJournalEntries.findLatestAttempt(List.of(ownRecords)) != attempt
+                && hasChangeAfterCheckpoint(host)) {
             return Optional.of("another host's journal shows that the run was rolled back and retried, but this host"
                     + " still has changes from before that retry");
+        }
+        if (hasChangeInSteps(host, findLastStartedStep() + 1, Integer.MAX_VALUE, journal)) {
+            return Optional.of("another host's journal shows a rollback of the steps before a checkpoint, but this host"
+                    + " still has changes from after that checkpoint");
         }
         int completed = Math.min(findLastBarrier(findLastStartedStep()), findCommitStep());
         int confirmed = Math.max(lastOnHost, findLastCheckpointSeenBy(host));
@@ -115,19 +125,19 @@ final class ReconstructedJournal {
                         + " has finished, but this host never started that step");
     }
 
-    /** A retry follows a complete rollback, so a host that has not recorded the retry has no change after its checkpoint. */
-    private boolean hasChangeThatRetryWouldHide(String host) {
+    /** Returns whether a host's own journal shows a change after the run's last checkpoint that has not been undone. */
+    private boolean hasChangeAfterCheckpoint(String host) {
         var journal = Objects.requireNonNull(journalsOfOwnAttempt.get(host));
-        if (RunProgressJournalEntries.findLatestAttempt(List.of(journal)) == attempt) {
-            return false;
-        }
-        int checkpoint = findLastCheckpointUpTo(findLastStartedStep());
-        // A pause proves that the rollback is complete, even if some undo actions have left no record.
-        int lastKept = journal.hasEntryWithText(RunProgressJournalEntries.PAUSED)
-                ? findLastCheckpointSeenBy(host)
-                : Integer.MAX_VALUE;
+        // These notes prove that the rollback is complete, even if some undo actions have left no record.
+        boolean isRolledBack = journal.hasEntryWithText(RunProgressJournalEntries.PAUSED)
+                || journal.hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED);
+        int lastKept = isRolledBack ? findLastCheckpointSeenBy(host) : Integer.MAX_VALUE;
+        return hasChangeInSteps(host, findLastCheckpointUpTo(findLastStartedStep()) + 1, lastKept, journal);
+    }
+
+    private boolean hasChangeInSteps(String host, int firstStep, int lastStep, NodeJournal journal) {
         return plan.steps().stream()
-                .filter(step -> step.index() > checkpoint && step.index() <= lastKept)
+                .filter(step -> step.index() >= firstStep && step.index() <= lastStep)
                 .anyMatch(step -> NodeJournalReconciler.hasActionToUndo(step, host, journal));
     }
 
@@ -223,8 +233,14 @@ final class ReconstructedJournal {
         return events;
     }
 
-    /** Returns the end event of a run that is paused at a checkpoint or was ended there. */
+    /**
+     * Returns the end event of a run that is paused at a checkpoint or was ended there. The note of one host does not end
+     * the rollback while another host has something to undo.
+     */
     Optional<RunEvent> findRunEndEventAtCheckpoint() {
+        if (journals.keySet().stream().anyMatch(this::hasChangeAfterCheckpoint)) {
+            return Optional.empty();
+        }
         if (hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED)) {
             return Optional.of(new RunEvent.RunEnded(at, RunEvent.ExitState.PARTLY_APPLIED));
         }
@@ -265,6 +281,15 @@ final class ReconstructedJournal {
 
     private boolean hasRollbackStarted() {
         return journals.values().stream().anyMatch(ReconstructedJournal::containsRollbackStart);
+    }
+
+    /** Returns whether a host's journal has a commit record that has not been revoked. */
+    static boolean containsCommit(NodeJournal journal) {
+        var notes = journal.records().stream()
+                .filter(record -> !isActionRecord(record))
+                .map(NodeJournalEntry::text)
+                .toList();
+        return notes.lastIndexOf(COMMIT_NOTE) > notes.lastIndexOf(COMMIT_REVOKED_NOTE);
     }
 
     static boolean containsRollbackStart(NodeJournal journal) {

@@ -434,9 +434,12 @@ public final class RunExecutor {
         if (denied.isPresent()) {
             return new RunOutcome.InterruptedOutcome(cause, denied);
         }
+        // A host that was lost during the commit may have stored its commit record, which must no longer count.
+        boolean wasCommitting = log.state().phase() == RunState.RunPhase.COMMITTING;
         log.write(new RunEvent.RollbackBegan(clock.instant(), cause));
-        if (log.state().undoableSteps().values().stream()
-                .anyMatch(step -> RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles()))) {
+        if (wasCommitting
+                || log.state().undoableSteps().values().stream()
+                        .anyMatch(step -> RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles()))) {
             // Ignore unreachable hosts here, because the rollback reports them.
             var _ = locks.appendNoteOnAllHosts(ReconstructedJournal.ROLLBACK_NOTE);
         }

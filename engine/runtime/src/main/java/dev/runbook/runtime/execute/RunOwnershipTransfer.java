@@ -168,9 +168,9 @@ public final class RunOwnershipTransfer {
                 : Optional.empty();
     }
 
-    /** Returns whether a host's journal contains the run's commit record and no later rollback. */
+    /** Returns whether a host's journal contains the run's commit record, and neither its revocation nor a rollback. */
     public static boolean hasCommitRecord(NodeJournal journal) {
-        return RunProgressJournalEntries.dropEarlierAttempts(journal).hasEntryWithText(ReconstructedJournal.COMMIT_NOTE)
+        return ReconstructedJournal.containsCommit(RunProgressJournalEntries.dropEarlierAttempts(journal))
                 && !hasRollbackStarted(journal);
     }
 

@@ -156,6 +156,17 @@ final class LocalHostsRun {
         }
     }
 
+    /** Replaces the journal with the one that a takeover has reconstructed. */
+    void adoptJournal(RunOwnershipTransfer.TakeoverResult result) throws IOException {
+        if (!(result instanceof RunOwnershipTransfer.TakeoverResult.SuccessfulTakeover takeover)) {
+            throw new AssertionError("not taken over: " + result);
+        }
+        Files.delete(journal);
+        try (var file = JournalFile.open(journal)) {
+            takeover.events().forEach(file::append);
+        }
+    }
+
     private NodeSet connect() {
         var nodes = new LinkedHashMap<String, Node>();
         hosts.forEach(host ->
@@ -173,8 +184,10 @@ final class LocalHostsRun {
         private RunObserver observer = _ -> {};
         private ConfirmationPrompter operator = ConfirmationPrompter.AUTO_APPROVE;
         private UnaryOperator<RunJournal> journalWrapper = UnaryOperator.identity();
-        private long epoch = 1
-                + events().stream().filter(RunEvent.RunBegan.class::isInstance).count();
+        private long epoch = events().stream()
+                .mapToLong(event -> event instanceof RunEvent.RunBegan began ? began.epoch() + 1 : 1)
+                .max()
+                .orElse(1);
 
         Controller withObserver(RunObserver other) {
             observer = other;

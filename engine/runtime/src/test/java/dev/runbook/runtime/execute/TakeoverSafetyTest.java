@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.runtime.execute.RunOwnershipTransfer.TakeoverResult;
 import dev.runbook.runtime.journal.RunEvent;
+import dev.runbook.runtime.journal.RunState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,6 +67,54 @@ class TakeoverSafetyTest extends TwoHostsFixture {
             assertAllLocked();
         }
         assertThat(captureState()).isEqualTo(before);
+    }
+
+    /** Returns a run that was stopped after its commit record had reached only the first host. */
+    private LocalHostsRun stopAfterFailedCommit() throws IOException {
+        var run = new LocalHostsRun(directory, RUNBOOK, a, b);
+        run.applyUntil(event -> {
+            if (event instanceof RunEvent.CommitBegan) {
+                b.partition();
+            }
+            return event instanceof RunEvent.RollbackBegan;
+        });
+        b.healPartition();
+        return run;
+    }
+
+    /** A failed commit does not prove that a rollback has started, or that one is still possible. */
+    @Test
+    void keepsRunWhoseCommitSucceededWhenRepeated() throws IOException, NodeUnreachableException {
+        var run = stopAfterFailedCommit();
+        run.adoptJournal(run.takeOver(a));
+        assertThat(run.state().phase()).isEqualTo(RunState.RunPhase.FORWARD);
+        assertThat(run.resumeUntil(RunEvent.RunCommitted.class::isInstance)).isEmpty();
+
+        run.adoptJournal(run.takeOver(a));
+
+        assertThat(run.resume()).isEqualTo(new RunOutcome.SuccessOutcome());
+        assertCreatedOnAllHosts("one", "two", "three");
+    }
+
+    /** Only the second host has records of the rollback, and it is unreachable during the takeover. */
+    @Test
+    void doesNotResumeForwardAfterRollbackThatTakeoverCouldNotSee() throws IOException, NodeUnreachableException {
+        var run = crashBeforeCommit();
+        a.partition();
+        assertThat(run.rollBack()).isInstanceOf(RunOutcome.ManualInterventionOutcome.class);
+        a.healPartition();
+        b.partition();
+        run.adoptJournal(run.takeOver(a));
+        b.healPartition();
+
+        assertThat(run.resume())
+                .isInstanceOf(RunOutcome.NotStartedOutcome.class)
+                .asString()
+                .contains("--from-node b");
+
+        run.adoptJournal(run.takeOver(a));
+        assertThat(run.resume()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
+        assertAllRolledBack();
     }
 
     /** An outdated journal must not restart a run that another controller has finished and unlocked. */

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -44,7 +45,9 @@ public final class NamespacedHost implements AutoCloseable {
     private final String name;
     private final Path disk;
     private final AtomicInteger logins = new AtomicInteger();
+    private final List<HostTransport> connections = new CopyOnWriteArrayList<>();
     private Optional<Process> hostProcess = Optional.empty();
+    private volatile boolean isPartitioned;
 
     private NamespacedHost(String name, Path disk) {
         this.name = name;
@@ -132,6 +135,16 @@ public final class NamespacedHost implements AutoCloseable {
         powerOn();
     }
 
+    /** Breaks the host's connections and refuses new ones. The host keeps its in-memory files. */
+    public void partition() {
+        isPartitioned = true;
+        connections.forEach(HostTransport::close);
+    }
+
+    public void healPartition() {
+        isPartitioned = false;
+    }
+
     /** Returns a new node that connects to this host. Each controller needs its own node. */
     public Node connect(ShellSettings settings) {
         return new RemoteShellNode(
@@ -146,9 +159,12 @@ public final class NamespacedHost implements AutoCloseable {
     private HostTransport login() throws NodeUnreachableException {
         logins.incrementAndGet();
         var first = hostProcess
+                .filter(_ -> !isPartitioned)
                 .flatMap(running -> running.toHandle().children().findFirst())
                 .orElseThrow(() -> new NodeUnreachableException("no route to " + name, "start it"));
-        return new NamespaceTransport(first.pid(), new LocalTransport());
+        var connection = new NamespaceTransport(first.pid(), new LocalTransport());
+        connections.add(connection);
+        return connection;
     }
 
     /** A transport that starts commands inside the host's namespaces. */
