@@ -153,11 +153,12 @@ class TamperedTakeoverTest {
                 .contains("this host still has changes from before that retry");
     }
 
+    /** The last record claims that the undo of the first step has started. */
     @ParameterizedTest
-    @ValueSource(strings = {"paused", "partly applied"})
-    void undoesChangesAlthoughAnotherHostClaimsStopAtCheckpoint(String note) throws IOException {
+    @ValueSource(strings = {"1 note paused", "1 note partly applied", "1 refused 1000000"})
+    void undoesChangesAlthoughAnotherHostClaimsRollback(String record) throws IOException {
         applyUntilKilled(STEP_ON_A, CHECKPOINT, UNDOABLE_STEP_ON_B, KILL_CONTROLLER);
-        appendToJournalOnA("1 note " + note);
+        appendToJournalOnA(record);
 
         var result = takeOver("rollback");
 
@@ -165,13 +166,21 @@ class TamperedTakeoverTest {
     }
 
     @Test
-    void doesNotForgetChangesBecauseAnotherHostClaimsRollbackAcrossCheckpoint() throws IOException {
-        applyUntilKilled(STEP_ON_A, CHECKPOINT, UNDOABLE_STEP_ON_B, KILL_CONTROLLER);
-        // This record claims that the undo of the first step has started.
-        appendToJournalOnA("1 refused 1000000");
+    void runsRemainingStepsAlthoughAnotherHostClaimsEndOfRun() throws IOException {
+        applyUntilKilled(CHECKPOINT, KILL_CONTROLLER, UNDOABLE_STEP_ON_B);
+        appendToJournalOnA("1 note partly applied");
 
-        assertThat(takeOver("rollback").expect(ExitCode.PREFLIGHT).stderr())
-                .contains("this host still has changes from after that checkpoint");
+        takeOver("resume").expect(ExitCode.DONE);
+
+        assertThat(directory.resolve("planned")).exists();
+    }
+
+    @Test
+    void doesNotSkipFailedStepThatAnotherHostClaimsToHaveFinished() throws IOException {
+        applyUntilKilled(KILL_CONTROLLER_AND_FAIL_ON_B, STEP_ON_A);
+        appendToJournalOnA("1 note step 1 attempt 1");
+
+        assertThat(takeOver("resume").expect(ExitCode.STUCK).stdout()).contains("b: may have run fully or partially");
     }
 
     @Test

@@ -45,6 +45,23 @@ final class NodeJournalReconciler {
                 .findFirst();
     }
 
+    /**
+     * Returns the hosts that have executed a step that the state lacks, or that have begun a rollback although the run
+     * is about to go forward. This happens after a takeover that could not reach those hosts.
+     */
+    List<String> findHostsAheadOf(RunState state, boolean isRollback) {
+        var unknownSteps = state.plan().stream()
+                .flatMap(plan -> plan.steps().stream())
+                .filter(step -> !state.steps().containsKey(step.index()))
+                .toList();
+        return journals.entrySet().stream()
+                .filter(each -> (!isRollback && ReconstructedJournal.containsRollbackStart(each.getValue()))
+                        || unknownSteps.stream()
+                                .anyMatch(step -> hasActionToUndo(step, each.getKey(), each.getValue())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     /** Returns an event for each action with an unknown outcome that the host's journal can resolve. */
     List<RunEvent> resolveInDoubtActions(RunState state, Instant at) {
         var events = new ArrayList<RunEvent>();
@@ -151,6 +168,18 @@ final class NodeJournalReconciler {
                         .filter(status -> status == ActionStatus.NOT_STARTED || status == ActionStatus.ALREADY_DONE)
                         .isEmpty())
                 .anyMatch(index -> detectCompletedUndo(actions, index, step.index(), journal)
+                        .isEmpty());
+    }
+
+    /** Returns whether a host's journal lacks the success of an action that the host always records. */
+    static boolean hasIncompleteAction(RunPlan.Step step, String host, NodeJournal journal) {
+        var actions = step.actionsOn(host);
+        return IntStream.range(0, actions.size())
+                .filter(index -> ReconstructedJournal.isAlwaysRecorded(actions.get(index)))
+                .mapToObj(index -> findExecutionStatus(
+                        journal, ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index)))
+                .anyMatch(found -> found.filter(
+                                status -> status == ActionStatus.DONE || status == ActionStatus.ALREADY_DONE)
                         .isEmpty());
     }
 

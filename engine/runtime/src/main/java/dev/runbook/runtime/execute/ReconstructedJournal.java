@@ -63,7 +63,7 @@ final class ReconstructedJournal {
     /** Whether a run is committed, according to the journals on the hosts. */
     enum CommitStatus {
         NO,
-        /** Some hosts have the run's commit record, but at least one does not. */
+        /** The commit has started, but a host lacks the commit record or has revoked it. */
         BEGUN,
         YES,
         /** Every reachable host has the run's commit record, but the state of the unreachable hosts is unknown. */
@@ -75,7 +75,8 @@ final class ReconstructedJournal {
                 .filter(ReconstructedJournal::containsCommit)
                 .count();
         if (hasRollbackStarted() || commitRecords == 0) {
-            return commitRecords == 0 ? CommitStatus.NO : CommitStatus.BEGUN;
+            // Even a revoked record proves that the run has reached its commit step.
+            return hasEntryWithText(COMMIT_NOTE) ? CommitStatus.BEGUN : CommitStatus.NO;
         }
         if (findLastStartedStep() > findCommitStep() || commitRecords == hosts.size()) {
             return CommitStatus.YES;
@@ -109,10 +110,6 @@ final class ReconstructedJournal {
             return Optional.of("another host's journal shows that the run was rolled back and retried, but this host"
                     + " still has changes from before that retry");
         }
-        if (hasChangeInSteps(host, findLastStartedStep() + 1, Integer.MAX_VALUE, journal)) {
-            return Optional.of("another host's journal shows a rollback of the steps before a checkpoint, but this host"
-                    + " still has changes from after that checkpoint");
-        }
         int completed = Math.min(findLastBarrier(findLastStartedStep()), findCommitStep());
         int confirmed = Math.max(lastOnHost, findLastCheckpointSeenBy(host));
         return plan.steps().stream()
@@ -132,12 +129,9 @@ final class ReconstructedJournal {
         boolean isRolledBack = journal.hasEntryWithText(RunProgressJournalEntries.PAUSED)
                 || journal.hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED);
         int lastKept = isRolledBack ? findLastCheckpointSeenBy(host) : Integer.MAX_VALUE;
-        return hasChangeInSteps(host, findLastCheckpointUpTo(findLastStartedStep()) + 1, lastKept, journal);
-    }
-
-    private boolean hasChangeInSteps(String host, int firstStep, int lastStep, NodeJournal journal) {
+        int checkpoint = findLastValidCheckpoint();
         return plan.steps().stream()
-                .filter(step -> step.index() >= firstStep && step.index() <= lastStep)
+                .filter(step -> step.index() > checkpoint && step.index() <= lastKept)
                 .anyMatch(step -> NodeJournalReconciler.hasActionToUndo(step, host, journal));
     }
 
@@ -146,6 +140,12 @@ final class ReconstructedJournal {
         var journal = Objects.requireNonNull(journalsOfOwnAttempt.get(host));
         int seen = Math.max(findLastStepWithAction(journal), RunProgressJournalEntries.findLastStep(List.of(journal)));
         return findLastCheckpointUpTo(Math.min(seen, findFirstCheckpointCrossedByRollback(List.of(journal)) - 1));
+    }
+
+    /** Returns the last checkpoint that the run has reached and that no rollback has crossed, or -1 if there is none. */
+    private int findLastValidCheckpoint() {
+        return findLastCheckpointUpTo(
+                Math.min(findLastStartedStep(), findFirstCheckpointCrossedByRollback(journals.values()) - 1));
     }
 
     private int findLastCheckpointUpTo(int lastStep) {
@@ -201,10 +201,12 @@ final class ReconstructedJournal {
         }
         int reached =
                 commit == CommitStatus.NO ? findLastStartedStep() : Math.max(findLastStartedStep(), findCommitStep());
-        for (var step : plan.steps()) {
-            if (step.index() > reached) {
-                break;
-            }
+        // Leave out a checkpoint that a rollback has crossed, so that the steps on both sides of it are undone.
+        int crossed = findFirstCheckpointCrossedByRollback(journals.values());
+        var startedSteps = plan.steps().stream()
+                .filter(step -> step.index() <= reached && !(step.isCheckpoint() && step.index() >= crossed))
+                .toList();
+        for (var step : startedSteps) {
             if (step.commits()) {
                 events.add(new RunEvent.CommitBegan(at, step.index()));
                 if (commit == CommitStatus.YES) {
@@ -215,7 +217,7 @@ final class ReconstructedJournal {
             events.add(step.toWriteAheadEvent(resolveStepStartTime(step)));
             boolean barrier = step.index() < findLastBarrier(reached)
                     && (commit != CommitStatus.YES || step.index() < findCommitStep());
-            if (barrier) {
+            if (barrier && journals.keySet().stream().noneMatch(host -> hasStoppedInStep(host, step))) {
                 addCompletionEvents(step, events);
             }
         }
@@ -224,8 +226,8 @@ final class ReconstructedJournal {
                     at,
                     new StopCause.StopRequested(
                             "an earlier controller started the rollback, according to the journals on the hosts")));
-            plan.steps().reversed().stream()
-                    .filter(step -> step.index() <= reached && !step.commits())
+            startedSteps.reversed().stream()
+                    .filter(step -> !step.commits())
                     .takeWhile(step -> !step.isCheckpoint())
                     .forEach(step -> events.add(new RunEvent.StepUndoBegan(
                             at, step.index(), List.copyOf(step.actions().keySet()))));
@@ -233,18 +235,31 @@ final class ReconstructedJournal {
         return events;
     }
 
+    /** Returns whether a host's own journal ends with an incomplete step, whatever the other hosts claim. */
+    private boolean hasStoppedInStep(String host, RunPlan.Step step) {
+        var journal = Objects.requireNonNull(journals.get(host));
+        return findLastStepWithAction(journal) == step.index()
+                && RunProgressJournalEntries.findLastStep(List.of(journal)) <= step.index()
+                && !journal.hasEntryWithText(COMMIT_NOTE)
+                && !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE)
+                && step.triggersOn(host).isEmpty()
+                && NodeJournalReconciler.hasIncompleteAction(step, host, journal);
+    }
+
     /**
-     * Returns the end event of a run that is paused at a checkpoint or was ended there. The note of one host does not end
-     * the rollback while another host has something to undo.
+     * Returns the end event of a run that is paused at a checkpoint or was ended there. The note of one host cannot end
+     * the run, and cannot pause it while another host has something to undo.
      */
     Optional<RunEvent> findRunEndEventAtCheckpoint() {
-        if (journals.keySet().stream().anyMatch(this::hasChangeAfterCheckpoint)) {
+        if (findLastValidCheckpoint() < 0 || journals.keySet().stream().anyMatch(this::hasChangeAfterCheckpoint)) {
             return Optional.empty();
         }
-        if (hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED)) {
+        if (journals.values().stream()
+                .allMatch(journal -> journal.hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED))) {
             return Optional.of(new RunEvent.RunEnded(at, RunEvent.ExitState.PARTLY_APPLIED));
         }
         return hasEntryWithText(RunProgressJournalEntries.PAUSED)
+                        || hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED)
                 ? Optional.of(new RunEvent.RunEnded(at, RunEvent.ExitState.PAUSED))
                 : Optional.empty();
     }
@@ -305,9 +320,7 @@ final class ReconstructedJournal {
                 .mapToInt(ReconstructedJournal::findLastStepWithAction)
                 .max()
                 .orElse(-1);
-        return Math.min(
-                Math.max(lastWithAction, RunProgressJournalEntries.findLastStep(journals.values())),
-                findFirstCheckpointCrossedByRollback(journals.values()) - 1);
+        return Math.max(lastWithAction, RunProgressJournalEntries.findLastStep(journals.values()));
     }
 
     /**

@@ -363,6 +363,11 @@ public final class RunExecutor {
             return new RunOutcome.NotStartedOutcome(newer);
         }
         var nodeJournals = new NodeJournalReconciler(journals, log.state().attempt());
+        var ahead = findHostsAheadOfJournal(nodeJournals);
+        if (!ahead.isEmpty()) {
+            return leaveRunUnfinished(new RunOutcome.NotStartedOutcome(
+                    ahead.stream().map(locks::describeUnknownProgress).toList()));
+        }
         nodeJournals.resolveInDoubtActions(log.state(), clock.instant()).forEach(log::write);
         recordUserDecisions(decisions, nodeJournals);
         var undecided = inDoubtActions.apply(nodeJournals);
@@ -371,6 +376,15 @@ public final class RunExecutor {
         return outcome instanceof RunOutcome.NotStartedOutcome refusal
                 ? leaveRunUnfinished(refusal)
                 : finishRun(outcome);
+    }
+
+    private List<String> findHostsAheadOfJournal(NodeJournalReconciler nodeJournals) {
+        return switch (log.state().phase()) {
+            case FORWARD, COMMITTING -> nodeJournals.findHostsAheadOf(log.state(), endRequested);
+            case BACKWARD, PAUSED -> nodeJournals.findHostsAheadOf(log.state(), true);
+            // A committed run goes only forward, and a host does not repeat an action that it has recorded.
+            case NEW, COMMITTED, ENDED -> List.of();
+        };
     }
 
     /** A committed run is exempt, because it releases its locks on purpose and has no other way to finish. */

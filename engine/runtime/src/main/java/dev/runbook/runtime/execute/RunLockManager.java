@@ -243,12 +243,20 @@ final class RunLockManager {
                 .mapToLong(NodeJournalEntry::epoch)
                 .filter(epoch -> epoch >= claim.epoch())
                 .max()
-                .ifPresent(epoch -> reasons.add(createLockFailure(
+                .ifPresent(epoch -> reasons.add(describeOutdatedJournal(
                         host,
-                        "another controller has continued run " + claim.run() + " (lock generation " + epoch
-                                + "), so the local journal is out of date; pass `--from-node " + host
-                                + " -i INVENTORY`"))));
+                        "another controller has continued run " + claim.run() + " (lock generation " + epoch + ")"))));
         return reasons;
+    }
+
+    RunOutcome.UnresolvedAction describeUnknownProgress(String host) {
+        return describeOutdatedJournal(
+                host, "this host has recorded more of run " + claim.run() + " than this machine has");
+    }
+
+    private static RunOutcome.UnresolvedAction describeOutdatedJournal(String host, String cause) {
+        return createLockFailure(
+                host, cause + ", so the local journal is out of date; pass `--from-node " + host + " -i INVENTORY`");
     }
 
     private interface HostOperation {

@@ -57,6 +57,7 @@ final class LocalHostsRun {
     private final List<NamespacedHost> hosts;
     private final Plan plan;
     private final Path journal;
+    private Optional<RunEvent.RunPlanned> completePlan = Optional.empty();
 
     /** Plans a runbook that uses {@link MinimalSteps}. The files and the journal are written to {@code directory}. */
     LocalHostsRun(Path directory, String runbook, NamespacedHost... hosts) throws IOException {
@@ -161,9 +162,29 @@ final class LocalHostsRun {
         if (!(result instanceof RunOwnershipTransfer.TakeoverResult.SuccessfulTakeover takeover)) {
             throw new AssertionError("not taken over: " + result);
         }
+        replaceJournal(takeover.events());
+    }
+
+    /** Adds the actions of the hosts that were unreachable during a takeover, as every later command does. */
+    void readMissingPlanParts() throws IOException {
+        var complete = completePlan.orElseThrow();
+        replaceJournal(events().stream()
+                .<RunEvent>map(event -> switch (event) {
+                    case RunEvent.RunPlanned _ -> complete;
+                    case RunEvent.StepIntended each ->
+                        complete.plan().steps().get(each.step()).toWriteAheadEvent(each.at());
+                    case RunEvent other -> other;
+                })
+                .toList());
+    }
+
+    private void replaceJournal(List<RunEvent> events) throws IOException {
+        if (completePlan.isEmpty()) {
+            completePlan = Optional.of((RunEvent.RunPlanned) events().get(1));
+        }
         Files.delete(journal);
         try (var file = JournalFile.open(journal)) {
-            takeover.events().forEach(file::append);
+            events.forEach(file::append);
         }
     }
 

@@ -87,7 +87,7 @@ class TakeoverSafetyTest extends TwoHostsFixture {
     void keepsRunWhoseCommitSucceededWhenRepeated() throws IOException, NodeUnreachableException {
         var run = stopAfterFailedCommit();
         run.adoptJournal(run.takeOver(a));
-        assertThat(run.state().phase()).isEqualTo(RunState.RunPhase.FORWARD);
+        assertThat(run.state().phase()).isEqualTo(RunState.RunPhase.COMMITTING);
         assertThat(run.resumeUntil(RunEvent.RunCommitted.class::isInstance)).isEmpty();
 
         run.adoptJournal(run.takeOver(a));
@@ -105,14 +105,68 @@ class TakeoverSafetyTest extends TwoHostsFixture {
         a.healPartition();
         b.partition();
         run.adoptJournal(run.takeOver(a));
-        b.healPartition();
 
+        assertRollsBackAfterRepeatedTakeover(run);
+    }
+
+    /** The second host is unreachable during the takeover, and no other host has recorded its step. */
+    @Test
+    void undoesStepThatTakeoverCouldNotSee() throws IOException, NodeUnreachableException {
+        var run = new LocalHostsRun(directory, """
+            name: Test
+            hosts: all
+            steps:
+              - {name: first, hosts: a, command: {argv: [mkdir, /var/lib/one], undo: [rm, -df, /var/lib/one]}}
+              - {name: second, hosts: b, command: {argv: [mkdir, /var/lib/two], undo: [rm, -df, /var/lib/two]}}
+            """, a, b);
+        assertThat(run.applyUntil(isEndOfStep(1))).isEmpty();
+        b.partition();
+        run.adoptJournal(run.takeOver(a));
+
+        assertThat(run.rollBack()).isInstanceOf(RunOutcome.ManualInterventionOutcome.class);
+
+        assertRollsBackAfterRepeatedTakeover(run);
+    }
+
+    /** The first host misses the checkpoint, so a takeover without the second host rolls back the steps before it. */
+    @Test
+    void undoesStepsOnBothSidesOfCheckpointThatTakeoverCouldNotSee() throws IOException, NodeUnreachableException {
+        var run = new LocalHostsRun(directory, """
+            name: Test
+            hosts: all
+            steps:
+              - {name: first, command: {argv: [mkdir, /var/lib/one], undo: [rm, -df, /var/lib/one]}}
+              - {name: Checkpoint, checkpoint: }
+              - {name: second, hosts: b, command: {argv: [mkdir, /var/lib/two], undo: [rm, -df, /var/lib/two]}}
+            """, a, b);
+        assertThat(run.applyUntil(event -> {
+                    if (isEndOfStep(0).test(event)) {
+                        a.partition();
+                    }
+                    return isEndOfStep(2).test(event);
+                }))
+                .isEmpty();
+        a.healPartition();
+        b.partition();
+        run.adoptJournal(run.takeOver(a));
+
+        assertThat(run.rollBack()).isInstanceOf(RunOutcome.ManualInterventionOutcome.class);
+
+        assertRollsBackAfterRepeatedTakeover(run);
+    }
+
+    /** Brings the second host back, and follows the hint of the refusal. */
+    private void assertRollsBackAfterRepeatedTakeover(LocalHostsRun run) throws IOException, NodeUnreachableException {
+        b.healPartition();
+        run.readMissingPlanParts();
         assertThat(run.resume())
                 .isInstanceOf(RunOutcome.NotStartedOutcome.class)
                 .asString()
-                .contains("--from-node b");
+                .contains("this host has recorded more of run", "--from-node b");
+        assertAllLocked();
 
-        run.adoptJournal(run.takeOver(a));
+        run.adoptJournal(run.takeOver(b));
+
         assertThat(run.resume()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
         assertAllRolledBack();
     }
