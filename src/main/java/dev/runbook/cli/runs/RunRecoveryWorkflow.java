@@ -80,10 +80,11 @@ record RunRecoveryWorkflow(
                             : "Run " + run.runId() + " has already been rolled back.");
         }
         var successor = engine.store().findSupersedingRun(run.runId());
+        var pending = PendingRollbackHostFinder.findHostsToRollBack(run.state());
         var hosts = String.join(
                 ", ",
-                successor.isPresent()
-                        ? PendingRollbackHostFinder.findHostsToRollBack(run.state())
+                successor.isPresent() && !pending.isEmpty()
+                        ? pending
                         : run.startEvent().hosts());
         successor.ifPresent(later ->
                 terminal.println("The cluster that existed before run " + run.runId() + " is gone, because run " + later

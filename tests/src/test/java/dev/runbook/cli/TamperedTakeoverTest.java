@@ -167,7 +167,7 @@ class TamperedTakeoverTest {
 
     @Test
     void runsRemainingStepsAlthoughAnotherHostClaimsEndOfRun() throws IOException {
-        applyUntilKilled(CHECKPOINT, KILL_CONTROLLER, UNDOABLE_STEP_ON_B);
+        applyAndKill(UNDOABLE_STEP_ON_B);
         appendToJournalOnA("1 note partly applied");
 
         takeOver("resume").expect(ExitCode.DONE);

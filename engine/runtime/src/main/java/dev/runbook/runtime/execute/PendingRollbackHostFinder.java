@@ -1,8 +1,8 @@
 package dev.runbook.runtime.execute;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
-import dev.runbook.runtime.journal.WithheldAction;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -17,18 +17,33 @@ public final class PendingRollbackHostFinder {
                 .forEach(step -> step.actions().keySet().stream()
                         .filter(host -> StepRollbackActions.of(step, host).hasAnythingToUndo())
                         .forEach(hosts::add));
-        // A host that a takeover could not reach may have started steps that no other host has recorded.
-        state.plan().stream()
-                .flatMap(plan -> plan.steps().stream())
-                .filter(step -> step.index()
-                        > state.steps().keySet().stream().max(Integer::compare).orElse(-1))
-                .takeWhile(step -> !isAnnouncedToAllHosts(step))
-                .forEach(step -> step.actions().forEach((host, actions) -> {
-                    if (actions.stream()
-                            .anyMatch(action -> WithheldAction.isWithheld(action) && action.hasEffectToUndo())) {
-                        hosts.add(host);
-                    }
-                }));
+        // A retry announces each of its steps to all hosts.
+        state.plan()
+                .filter(_ -> state.attempt() == 1)
+                .ifPresent(plan -> hosts.addAll(findHostsThatMayBeAhead(plan, state)));
+        return hosts;
+    }
+
+    /** A host that a takeover could not reach may have started steps that no other host has recorded. */
+    private static Set<String> findHostsThatMayBeAhead(RunPlan plan, RunState state) {
+        var hosts = new TreeSet<String>();
+        int lastStarted = state.steps().keySet().stream().max(Integer::compare).orElse(-1);
+        boolean isReachableHostBehind = false;
+        for (var step : plan.steps().subList(lastStarted + 1, plan.steps().size())) {
+            if (isAnnouncedToAllHosts(step)
+                    || (isReachableHostBehind && step.barrier().isEmpty())) {
+                break;
+            }
+            for (var host : step.actions().keySet()) {
+                var actions = step.actionsOn(host).stream();
+                if (!plan.isWithheldFor(host)) {
+                    isReachableHostBehind |=
+                            step.triggersOn(host).isEmpty() && actions.anyMatch(ReconstructedJournal::isAlwaysRecorded);
+                } else if (actions.anyMatch(Action::hasEffectToUndo)) {
+                    hosts.add(host);
+                }
+            }
+        }
         return hosts;
     }
 

@@ -247,19 +247,18 @@ final class ReconstructedJournal {
     }
 
     /**
-     * Returns the end event of a run that is paused at a checkpoint or was ended there. The note of one host cannot end
-     * the run, and cannot pause it while another host has something to undo.
+     * Returns the end event of a run that is paused at a checkpoint or was ended there. The note of one host counts only
+     * if the run has reached a checkpoint and no host has anything to undo.
      */
     Optional<RunEvent> findRunEndEventAtCheckpoint() {
-        if (findLastValidCheckpoint() < 0 || journals.keySet().stream().anyMatch(this::hasChangeAfterCheckpoint)) {
-            return Optional.empty();
-        }
-        if (journals.values().stream()
-                .allMatch(journal -> journal.hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED))) {
+        boolean isAtCheckpoint =
+                findLastValidCheckpoint() >= 0 && journals.keySet().stream().noneMatch(this::hasChangeAfterCheckpoint);
+        if ((isAtCheckpoint && hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED))
+                || journals.values().stream()
+                        .allMatch(journal -> journal.hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED))) {
             return Optional.of(new RunEvent.RunEnded(at, RunEvent.ExitState.PARTLY_APPLIED));
         }
-        return hasEntryWithText(RunProgressJournalEntries.PAUSED)
-                        || hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED)
+        return isAtCheckpoint && hasEntryWithText(RunProgressJournalEntries.PAUSED)
                 ? Optional.of(new RunEvent.RunEnded(at, RunEvent.ExitState.PAUSED))
                 : Optional.empty();
     }

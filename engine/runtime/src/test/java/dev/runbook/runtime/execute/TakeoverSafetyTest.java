@@ -128,6 +128,26 @@ class TakeoverSafetyTest extends TwoHostsFixture {
         assertRollsBackAfterRepeatedTakeover(run);
     }
 
+    @Test
+    void rollsBackWithoutUnreachableHostThatCannotHaveStarted() throws IOException, NodeUnreachableException {
+        var run = new LocalHostsRun(directory, """
+            name: Test
+            hosts: all
+            steps:
+              - {name: first, hosts: a, command: {argv: [mkdir, /var/lib/one], undo: [rm, -df, /var/lib/one]}}
+              - {name: second, hosts: a, command: {argv: [mkdir, /var/lib/two], undo: [rm, -df, /var/lib/two]}}
+              - {name: third, hosts: b, command: {argv: [mkdir, /var/lib/three], undo: [rm, -df, /var/lib/three]}}
+            """, a, b);
+        assertThat(run.applyUntil(isEndOfStep(0))).isEmpty();
+        b.partition();
+        run.adoptJournal(run.takeOver(a));
+
+        assertThat(run.rollBack()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
+
+        assertCreatedOnAllHosts();
+        assertThat(isLocked(a)).isFalse();
+    }
+
     /** The first host misses the checkpoint, so a takeover without the second host rolls back the steps before it. */
     @Test
     void undoesStepsOnBothSidesOfCheckpointThatTakeoverCouldNotSee() throws IOException, NodeUnreachableException {
