@@ -16,6 +16,7 @@ import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(FleetGuard.class)
 class RealSizeTest {
     private static final Path RESTORE = CliRunner.shippedRunbook("restore.yml");
+
+    /** Three members share one disk and two cores, so the restore of 8 GB alone can take a quarter of an hour. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(45);
 
     private final Map<String, String> environment = new HashMap<>(Map.of("JDK_JAVA_OPTIONS", "-Xmx128m"));
 
@@ -137,7 +141,8 @@ class RealSizeTest {
 
     private CliResult run(List<String> arguments, ExitCode expected) {
         return new CliRunner(directory.resolve("state"))
-                .run(directory, environment, arguments)
+                .start(directory, environment, arguments)
+                .awaitResult(TIMEOUT)
                 .expect(expected);
     }
 

@@ -108,11 +108,15 @@ public record CliRunner(Path state) {
 
     /** Runs the CLI in the given working directory with additional environment variables. */
     public CliResult run(Path directory, Map<String, String> environment, List<String> arguments) {
+        return start(directory, environment, arguments).awaitResult(TIMEOUT);
+    }
+
+    /** Starts the CLI in the given working directory with additional environment variables. */
+    public CliProcess start(Path directory, Map<String, String> environment, List<String> arguments) {
         return start(Main.class, arguments, builder -> {
-                    builder.directory(directory.toFile());
-                    builder.environment().putAll(environment);
-                })
-                .awaitResult(TIMEOUT);
+            builder.directory(directory.toFile());
+            builder.environment().putAll(environment);
+        });
     }
 
     /** Runs the CLI through a wrapper command that execs it. */
