@@ -1,6 +1,7 @@
 package dev.runbook.doctor.diagnosis;
 
 import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
+import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
 import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -56,7 +57,7 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
         var backends = findBackends();
         boolean etcdWorks = cluster.alarms().isEmpty()
                 && (backends.isEmpty()
-                        ? cluster.hasQuorum() && (host.member().isEmpty() || isServingClients(host))
+                        ? cluster.hasQuorum() && !hasFailedMember()
                         : backends.stream().anyMatch(this::isServingClients));
         if (failure.isEmpty() || !etcdWorks) {
             return Optional.empty();
@@ -95,6 +96,14 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
             evidence.addAll(createApiServerChecks().quoteLog());
             return createApiServerChecks().describeSymptom(symptom, List.copyOf(evidence));
         });
+    }
+
+    /** A host whose etcd configuration is missing or invalid has no member in its facts, but should have one. */
+    private boolean hasFailedMember() {
+        return host.member().isPresent()
+                ? !isServingClients(host)
+                : cluster.etcdHostNames().contains(host.host())
+                        && !ComponentState.of(host, ETCD).hasProcess();
     }
 
     private boolean isServingClients(HostFacts backend) {

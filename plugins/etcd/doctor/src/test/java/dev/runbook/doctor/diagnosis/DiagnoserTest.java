@@ -455,6 +455,25 @@ class DiagnoserTest {
                 .containsExactly("cp2: kube-scheduler has no manifest and no systemd unit");
     }
 
+    /** The facts have no member in both cases, so the API server's endpoint matches none. */
+    @Test
+    void doesNotBlameApiServerWhenItsMemberHasNoUsableConfiguration() {
+        var invalid = stacked()
+                .crashMember("cp2", "flag provided but not defined: -snapshot-cuont")
+                .stopContainer("cp2", "etcd")
+                .editFacts("cp2", FactEdits.withoutMember())
+                .editFacts("cp2", FactEdits.withProblem("member-config"));
+        var missing =
+                stacked().stopMember("cp2").removeManifest("cp2", "etcd").editFacts("cp2", FactEdits.withoutMember());
+
+        assertThat(invalid.diagnose().causes())
+                .extracting(Cause::formatTitle)
+                .containsExactly("cp2: etcd exits because its configuration has an unknown flag");
+        assertThat(missing.diagnose().causes())
+                .extracting(Cause::formatTitle)
+                .containsExactly("cp2: etcd has no manifest and no systemd unit");
+    }
+
     @Test
     void reportsUnreadyApiServerEvenIfEtcdMemberIsMissingFromInventory() {
         var cluster =
