@@ -176,6 +176,15 @@ class TamperedTakeoverTest {
     }
 
     @Test
+    void doesNotEndRunBecauseTheOnlyReachableHostClaimsSo() throws IOException {
+        applyUntilKilled(UNDOABLE_STEP_ON_B, STEP_ON_A, KILL_CONTROLLER);
+        appendToJournalOnA("1 note partly applied");
+        Files.createFile(directory.resolve("b.down"));
+
+        takeOver("rollback").expect(ExitCode.STUCK);
+    }
+
+    @Test
     void doesNotSkipFailedStepThatAnotherHostClaimsToHaveFinished() throws IOException {
         applyUntilKilled(KILL_CONTROLLER_AND_FAIL_ON_B, STEP_ON_A);
         appendToJournalOnA("1 note step 1 attempt 1");

@@ -118,7 +118,7 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     @Completes({"backup", "upgrade-etcd", "restore-before-upgrade"})
     void undoesMinorUpgradeWithSnapshot() throws IOException {
         assertThat(readVersion(DebianSuite.FORKY))
-                .as("the etcd of Debian testing; once it is 3.6, upgrade to it from trixie's version, not from 3.4")
+                .as("the etcd version in Debian testing. This test upgrades from 3.4, and cannot skip to 3.6")
                 .startsWith("3.5.");
         long kept = ledger.awaitWrite();
         var snapshot = backUp("before-upgrade.db");

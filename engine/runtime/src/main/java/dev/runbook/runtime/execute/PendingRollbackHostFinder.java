@@ -1,6 +1,7 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
 import java.util.Set;
@@ -17,7 +18,7 @@ public final class PendingRollbackHostFinder {
                 .forEach(step -> step.actions().keySet().stream()
                         .filter(host -> StepRollbackActions.of(step, host).hasAnythingToUndo())
                         .forEach(hosts::add));
-        // A retry announces each of its steps to all hosts.
+        // In a retry, every host records the start of each step, so no host can be ahead of the others.
         state.plan()
                 .filter(_ -> state.attempt() == 1)
                 .ifPresent(plan -> hosts.addAll(findHostsThatMayBeAhead(plan, state)));
@@ -37,8 +38,9 @@ public final class PendingRollbackHostFinder {
             for (var host : step.actions().keySet()) {
                 var actions = step.actionsOn(host).stream();
                 if (!plan.isWithheldFor(host)) {
-                    isReachableHostBehind |=
-                            step.triggersOn(host).isEmpty() && actions.anyMatch(ReconstructedJournal::isAlwaysRecorded);
+                    isReachableHostBehind |= step.triggersOn(host).isEmpty()
+                            && !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE)
+                            && actions.anyMatch(ReconstructedJournal::isAlwaysRecorded);
                 } else if (actions.anyMatch(Action::hasEffectToUndo)) {
                     hosts.add(host);
                 }

@@ -254,8 +254,10 @@ final class ReconstructedJournal {
         boolean isAtCheckpoint =
                 findLastValidCheckpoint() >= 0 && journals.keySet().stream().noneMatch(this::hasChangeAfterCheckpoint);
         if ((isAtCheckpoint && hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED))
-                || journals.values().stream()
-                        .allMatch(journal -> journal.hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED))) {
+                || (journals.keySet().containsAll(hosts)
+                        && journals.values().stream()
+                                .allMatch(journal ->
+                                        journal.hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED)))) {
             return Optional.of(new RunEvent.RunEnded(at, RunEvent.ExitState.PARTLY_APPLIED));
         }
         return isAtCheckpoint && hasEntryWithText(RunProgressJournalEntries.PAUSED)

@@ -251,7 +251,7 @@ final class RunLockManager {
 
     RunOutcome.UnresolvedAction describeUnknownProgress(String host) {
         return describeOutdatedJournal(
-                host, "this host has recorded more of run " + claim.run() + " than this machine has");
+                host, "the host has recorded progress of run " + claim.run() + " that the controller has not seen");
     }
 
     private static RunOutcome.UnresolvedAction describeOutdatedJournal(String host, String cause) {

@@ -182,7 +182,7 @@ class TakeoverSafetyTest extends TwoHostsFixture {
         assertThat(run.resume())
                 .isInstanceOf(RunOutcome.NotStartedOutcome.class)
                 .asString()
-                .contains("this host has recorded more of run", "--from-node b");
+                .contains("that the controller has not seen", "--from-node b");
         assertAllLocked();
 
         run.adoptJournal(run.takeOver(b));
