@@ -1,6 +1,11 @@
 package dev.runbook.cli.apply;
 
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.cli.apply.PlanningProgressPrinter.ProbePolicy;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
@@ -32,6 +37,7 @@ import dev.runbook.runtime.planfile.SavedPlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -55,7 +61,7 @@ public final class ApplyWorkflow {
             RunStore store,
             Function<ConnectionOptions, HostConnector> connectors) {
         this.connectors = connectors;
-        this.planning = new PlanningProgressPrinter(reporting, clock, true);
+        this.planning = new PlanningProgressPrinter(reporting, clock, ProbePolicy.REFUSE);
         this.reporting = reporting;
         this.terminal = reporting.terminal();
         this.clock = clock;
@@ -103,7 +109,9 @@ public final class ApplyWorkflow {
         JournalFile.warmUpSerializers();
         var engine = new Engine(store, connectors.apply(connections), clock);
         var operator = new TerminalOperator(engine, connections, settings);
-        new RunSequence(engine, store, clock, settings.strict(), planning, operator)
+        var listener =
+                new PlanningProgressPrinter(reporting, clock, settings.yes() ? ProbePolicy.CONFIRMED : ProbePolicy.ASK);
+        new RunSequence(engine, store, clock, settings.strict(), listener, operator)
                 .apply(new CliHostConnector(connections).attachPasswordProviders(request), run);
         return operator.lastExitCode;
     }
@@ -221,10 +229,7 @@ public final class ApplyWorkflow {
         }
         reporting.setExtraDetailsForPlanPage(new PlanReportPage.PlanPageContext(
                 ready.call(), outage.forecast(), impact.detailLines(), Optional.empty()));
-        int hosts = ready.plan().hosts().size();
-        if (!settings.yes()
-                && needsConfirmation(ready)
-                && !terminal.confirm("Apply this plan to " + CountFormatter.format(hosts, "host") + "?")) {
+        if (!settings.yes() && !confirm(ready)) {
             return planning.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
         }
         var code = execute(engine, ready, outage, settings, false);
@@ -234,10 +239,37 @@ public final class ApplyWorkflow {
         return code;
     }
 
-    private static boolean needsConfirmation(PlanResult.PreparedPlan ready) {
-        return !ready.plan().isObservationOnly()
-                || !ready.call().supplementaryPlanDataOrEmpty().finalActions().stream()
-                        .allMatch(each -> each.action().isObservation());
+    /** Asks for confirmation, unless the run has no effect and runs no command of the author. */
+    private boolean confirm(PlanResult.PreparedPlan ready) {
+        var plan = ready.plan();
+        var actions = new ArrayList<Action>();
+        plan.steps().forEach(step -> step.streamForwardActions().forEach(actions::add));
+        ready.call().supplementaryPlanDataOrEmpty().finalActions().forEach(each -> actions.add(each.action()));
+        if (plan.isObservationOnly()) {
+            var commands = actions.stream()
+                    .filter(ApplyWorkflow::runsCommandOfAuthor)
+                    .map(Action::describe)
+                    .distinct()
+                    .toList();
+            if (!commands.isEmpty()) {
+                // The summary of such a plan shows no steps.
+                terminal.printNote("The plan relies on the author's declaration that these commands change nothing:");
+                commands.forEach(command -> terminal.printNote("  " + command));
+            } else if (actions.stream().allMatch(Action::isObservation)) {
+                return true;
+            }
+        }
+        return terminal.confirm(
+                "Apply this plan to " + CountFormatter.format(plan.hosts().size(), "host") + "?");
+    }
+
+    private static boolean runsCommandOfAuthor(Action action) {
+        if (action instanceof RunCommandAction command) {
+            return command.options()
+                    .filter(options -> options.request().isEmpty())
+                    .isPresent();
+        }
+        return action instanceof WaitForProbeAction wait && wait.probe() instanceof Probe.ExecProbe;
     }
 
     private ExitCode execute(

@@ -2,6 +2,7 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.backup.catalog.BackupDownloadCache;
+import dev.runbook.cli.apply.PlanningProgressPrinter.ProbePolicy;
 import dev.runbook.cli.doctor.RefusedRunDiagnosis;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
@@ -74,8 +75,8 @@ public final class PlanCommand implements Callable<Integer> {
     @Option(
             names = "--run-probes",
             description =
-                    "Run the runbook's probe commands on the hosts. Do not use this option for a runbook that you have"
-                            + " not reviewed.")
+                    "Run the probes of a runbook, and the commands of a playbook that have `check_mode: false`. Do not use"
+                            + " this option for a file that you have not reviewed.")
     boolean runProbes;
 
     @Option(names = "--detailed-exitcode", description = "Exit with status 6 if changes are pending.")
@@ -128,7 +129,7 @@ public final class PlanCommand implements Callable<Integer> {
             throws UsageException, IOException {
         var terminal = reporting.terminal();
         var hosts = new CliHostConnector(nodes.connectionOptions());
-        var view = new PlanningProgressPrinter(reporting, clock, runProbes);
+        var view = new PlanningProgressPrinter(reporting, clock, runProbes ? ProbePolicy.RUN_ALL : ProbePolicy.REFUSE);
         var result = new Engine(store, hosts, clock)
                 .plan(hosts.attachPasswordProviders(request), run, completeness.strict, view);
         if (result instanceof PlanResult.MissingInput missing
@@ -147,7 +148,7 @@ public final class PlanCommand implements Callable<Integer> {
                     },
                     details.details);
             terminal.printLines(FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));
-            terminal.println("Nothing was changed.");
+            terminal.println(view.describeUnchangedHosts());
             var context = new PlanReportPage.PlanPageContext(
                     ready.call(),
                     outage.forecast(),

@@ -20,8 +20,41 @@ import java.time.Clock;
 import java.util.List;
 
 /** Displays planning progress and any problems found, and records them for the report files. */
-public record PlanningProgressPrinter(ReportCollector reporting, Clock clock, boolean isProbeExecutionAllowed)
+public record PlanningProgressPrinter(ReportCollector reporting, Clock clock, ProbePolicy probes)
         implements PlanListener {
+    /** Decides which commands of an author may run during planning. */
+    public enum ProbePolicy {
+        REFUSE,
+        /** A runbook's probes run if the user confirms them at a prompt. */
+        ASK,
+        /** A runbook's probes run, because the user has passed {@code --yes}. */
+        CONFIRMED,
+        /** A runbook's probes and a playbook's tasks with {@code check_mode: false} run, for {@code --run-probes}. */
+        RUN_ALL
+    }
+
+    @Override
+    public boolean isProbeExecutionAllowed() {
+        return probes == ProbePolicy.RUN_ALL;
+    }
+
+    @Override
+    public boolean confirmProbes(List<String> commands) {
+        if (probes == ProbePolicy.REFUSE) {
+            return false;
+        }
+        onNotice("The plan needs the output of these probes, which the runbook declares read-only:");
+        commands.forEach(command -> onNotice("  " + command));
+        return probes != ProbePolicy.ASK || reporting.terminal().confirm("Run these commands now?");
+    }
+
+    /** Returns the last line of a command that has started no run. */
+    String describeUnchangedHosts() {
+        return isProbeExecutionAllowed()
+                ? "Nothing was changed, unless a command that --run-probes allowed has made a change."
+                : "Nothing was changed.";
+    }
+
     @Override
     public void onProblems(List<Problem> problems) {
         reporting.reportProblems(problems);
@@ -80,7 +113,7 @@ public record PlanningProgressPrinter(ReportCollector reporting, Clock clock, bo
 
     ExitCode printRunBlockedError(String reason, ExitCode code) {
         reporting.terminal().emitJson(new CliJsonOutput.CommandRefused(reason, code.number()));
-        onNotice("Nothing was changed.");
+        onNotice(describeUnchangedHosts());
         return code;
     }
 }

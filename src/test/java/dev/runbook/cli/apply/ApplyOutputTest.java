@@ -72,15 +72,15 @@ class ApplyOutputTest {
     }
 
     @Test
-    void isBriefAndAsksNoQuestionWhenNothingWouldChange() throws Exception {
+    void isBriefWhenNothingWouldChange() throws Exception {
         configure("web1", "web2", "web3", "web4");
 
-        assertThat(apply(ROLLOUT, UNCONFIRMED, ExitCode.DONE).lines())
+        assertThat(apply(ROLLOUT, CONFIRMED, ExitCode.DONE).lines())
                 .hasSizeLessThanOrEqualTo(10)
                 .contains(
                         "No changes. This plan changes nothing on 4 hosts.",
                         "Recap: 0 changed, 4 unchanged, 0 failed, 0 rolled back");
-        assertThat(apply(ROLLOUT, new ApplyWorkflow.ApplySettings(false, false, true, true, false), ExitCode.DONE))
+        assertThat(apply(ROLLOUT, new ApplyWorkflow.ApplySettings(true, false, true, true, false), ExitCode.DONE))
                 .contains("DIR/web4.conf already has", "[ 6/10] Directory [web3, web4]  (nothing to do)");
     }
 
@@ -89,7 +89,7 @@ class ApplyOutputTest {
         configure("web1", "web2", "web3", "web4");
         Files.createFile(directory.resolve("web1.broken"));
 
-        assertThat(apply(ROLLOUT.replace("serial: 2", "serial: 1"), UNCONFIRMED, ExitCode.ROLLED_BACK))
+        assertThat(apply(ROLLOUT.replace("serial: 2", "serial: 1"), CONFIRMED, ExitCode.ROLLED_BACK))
                 .contains("[ 4/20] Check [web1]", "Recap: 0 changed, 3 unchanged, 1 failed (web1), 0 rolled back");
     }
 
@@ -120,7 +120,7 @@ class ApplyOutputTest {
 
         assertThat(apply(
                         ROLLOUT.replace("name: Check,", "name: Check, on_failure: continue,"),
-                        UNCONFIRMED,
+                        CONFIRMED,
                         ExitCode.DONE))
                 .contains("Recap: 0 changed, 3 unchanged, 1 failed (web2), 0 rolled back");
     }
@@ -146,6 +146,32 @@ class ApplyOutputTest {
     void asksBeforeEffectOutsideTheHosts(String step) throws Exception {
         assertThat(apply("hosts: web1\nsteps:\n  - " + step, UNCONFIRMED, ExitCode.BAD_INPUT))
                 .contains("cannot ask for confirmation");
+    }
+
+    @Test
+    void asksNoQuestionIfNothingWouldChangeAndNoCommandRuns() throws Exception {
+        configure("web1", "web2", "web3", "web4");
+
+        assertThat(apply(ROLLOUT.replaceFirst(".*name: Check.*\n", ""), UNCONFIRMED, ExitCode.DONE))
+                .contains("No changes.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{hosts: web1, probes: {p: {argv: [touch, DIR/ran]}}, steps: [debug: x]}",
+                "{hosts: web1, steps: [command: {argv: [touch, DIR/ran], read_only: true}]}",
+                "{hosts: web1, steps: [wait-for: {command: [touch, DIR/ran]}]}",
+                "{hosts: web1, steps: [debug: x], finally: [command: {argv: [touch, DIR/ran], read_only: true}]}",
+                "- {hosts: web1, tasks: [{command: touch DIR/ran, register: r, changed_when: false, check_mode: false}]}"
+            })
+    void runsNoCommandWithoutConfirmation(String runbook) throws Exception {
+        assertThat(apply(runbook, UNCONFIRMED, ExitCode.BAD_INPUT))
+                .contains("touch DIR/ran", "cannot ask for confirmation");
+        assertThat(directory.resolve("ran")).doesNotExist();
+
+        apply(runbook, CONFIRMED, ExitCode.DONE);
+        assertThat(directory.resolve("ran")).exists();
     }
 
     private void configure(String... hosts) throws IOException {

@@ -264,6 +264,7 @@ class HintsTest {
                 "kms_key",
                 // Keywords of Ansible tasks.
                 "changed_when",
+                "check_mode",
                 "signed_by",
                 // A user's variable in an example.
                 "db_password");

@@ -202,7 +202,8 @@ final class Branches implements JinjaValue.Deferred.Resolver {
         return Refusals.create(
                 "run-time-value",
                 "the task needs " + subject + ", which is known only during the run",
-                "split the playbook into two runs at this task. A result of a change can be used only in conditions and messages");
+                "a result can be used only in conditions and messages. Produce and use the value in one `shell` task,"
+                        + " read a file with `slurp`, or pass the value with -e");
     }
 
     /** Returns the results that an expression names. */

@@ -35,16 +35,6 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
     private static final String JSON = "(" + RESULT + ".stdout | from_json)";
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)|\\$\\{(\\w+)}|^~(?=/|$)|[^$]+|\\$");
 
-    /** The programs that cannot change a host with any arguments, and the read-only uses of some others. */
-    private static final Pattern READ_ONLY =
-            Pattern.compile("(?s)(/usr)?(/s?bin/)?(\\[|test|true|false|echo|cat|head|tail|e?grep"
-                    + "|cut|tr|wc|ls|stat|readlink|realpath|basename|dirname|id|whoami|getent|uname|nproc|df|which|command -v"
-                    + "|dpkg-query|dpkg (-[lsL]|--print-architecture)|apt-cache (policy|show|madison)|lsb_release|findmnt|pgrep"
-                    + "|(md5|sha1|sha256|sha512)sum|systemctl (is-[a-z-]+|show|status|list-[a-z-]+))( .*)?"
-                    + "|hostname( -[fsdiI])?");
-
-    private static final Pattern VERSION_QUERY = Pattern.compile("[\\w.-]+ (--version|-version|version|-v|-V)");
-
     Optional<Outcome> find(String module) {
         return Optional.ofNullable(
                 switch (module) {
@@ -168,12 +158,6 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         var shell = arguments.takeText("executable", "/bin/sh");
         var argv = usesShell ? List.of(shell, "-c", line) : words.orElseGet(() -> CommandText.splitCommandLine(line));
         boolean declaresNoChange = TaskEvaluator.isLiterallyFalse(scope.task.find("changed_when"));
-        // The line says nothing about what another interpreter does.
-        boolean isShellLine = usesShell && shell.matches("(/usr)?/bin/(ba|da)?sh");
-        var preview =
-                classify(isShellLine ? line : usesShell ? "" : String.join(" ", argv), isShellLine, declaresNoChange);
-        boolean asksForVersion =
-                (usesShell ? line : String.join(" ", argv)).strip().matches("[\\w./-]+ -{0,2}version");
         if (!usesShell && arguments.takeFlag("expand_argument_vars", true)) {
             argv = expandVariables(argv);
         }
@@ -209,15 +193,10 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 argv,
                 directory,
                 TaskEvaluator.findTimeout(scope).orElse(DEFAULT_TIMEOUT),
-                switch (preview) {
-                    case ALWAYS, IF_ALLOWED -> new CommandSideEffect.NoSideEffect();
-                    // Authors also write `changed_when: false` on commands that do change something.
-                    case IF_NEEDED ->
-                        asksForVersion
-                                ? new CommandSideEffect.NoSideEffect()
-                                : new CommandSideEffect.ReversibleSideEffect(RunCommandAction.NO_UNDO_COMMAND);
-                    case NEVER -> new CommandSideEffect.PermanentSideEffect();
-                },
+                // Authors also write `changed_when: false` on commands that do change something.
+                declaresNoChange
+                        ? new CommandSideEffect.ReversibleSideEffect(RunCommandAction.NO_UNDO_COMMAND)
+                        : new CommandSideEffect.PermanentSideEffect(),
                 Optional.of("run a command whose output is hidden")
                         .filter(_ -> scope.findFlag("no_log").orElse(false)),
                 Optional.of(CommandOptions.of(environment, List.of(0))));
@@ -243,7 +222,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 .filter(_ -> !(creates + removes).isEmpty())
                 .map(paths ->
                         createReadAction("check whether " + paths + " exists", directory, "creates", creates, removes));
-        return new Outcome.Command(action, preview, true, fields, Map.of(), skipCheck);
+        return new Outcome.Command(action, Outcome.Preview.declaredBy(scope), true, fields, Map.of(), skipCheck);
     }
 
     /** The journal stores a command for {@code resume}, so a hidden command may have only the text of its playbook. */
@@ -259,28 +238,6 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                     "`no_log` on a command whose variables the journal would store",
                     "encrypt the secret with Ansible Vault, pass it under `environment`, and remove `no_log`");
         }
-    }
-
-    private Outcome.Preview classify(String line, boolean usesShell, boolean declaresNoChange) {
-        var plain = line.strip().replaceAll("[12]?> ?(/dev/null|&[12])(?=\\s|$)", "");
-        boolean isReadOnly = usesShell
-                ? !plain.matches("(?s).*([<>`(]|(?<!&)&(?!&)).*")
-                        && Stream.of(plain.split("[|;&\n]+", -1))
-                                .map(String::strip)
-                                .allMatch(READ_ONLY.asMatchPredicate())
-                : READ_ONLY.matcher(plain).matches();
-        boolean isSafeInDryRun = scope.findFlag("check_mode").equals(Optional.of(false));
-        if (isReadOnly
-                || (declaresNoChange
-                        && isSafeInDryRun
-                        && VERSION_QUERY.matcher(plain).matches())) {
-            return scope.task.listInherited("environment").isEmpty()
-                    ? Outcome.Preview.ALWAYS
-                    : Outcome.Preview.IF_ALLOWED;
-        }
-        return !declaresNoChange
-                ? Outcome.Preview.NEVER
-                : isSafeInDryRun ? Outcome.Preview.IF_ALLOWED : Outcome.Preview.IF_NEEDED;
     }
 
     /** The command module expands environment variables and a leading tilde, and leaves an unknown variable as it is. */

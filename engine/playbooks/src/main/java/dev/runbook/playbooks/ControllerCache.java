@@ -17,8 +17,8 @@ import java.util.Optional;
 
 /**
  * The tasks with which a role downloads and unpacks files on the controller, to copy them to hosts later. If the role has
- * declared them safe for a dry run with {@code check_mode: false}, they run before the plan is built, as they do in
- * Ansible's check mode. The plan then knows the files.
+ * declared them safe for a dry run with {@code check_mode: false}, {@code plan --run-probes} runs them, as
+ * Ansible's check mode does. The plan then knows the files.
  */
 record ControllerCache(TaskScope scope, ModuleArguments arguments) {
     Optional<Outcome> find(String module) {

@@ -179,8 +179,17 @@ final class Expansion {
         if (!reader.allowsCommands()) {
             throw Refusals.create(
                     "probes-not-allowed",
-                    "the plan needs " + subject + ", so that task must run now",
-                    "review the task, and add --run-probes");
+                    "the plan needs " + subject + ", but no task runs before the plan is confirmed",
+                    "review the tasks that have `check_mode: false`. To run them early, use `plan` with --run-probes"
+                            + " and -o FILE, and then apply that file");
+        }
+    }
+
+    /** Records that the run will execute a command of the author, which may change anything on its host. */
+    void recordCommand(Task task, InventoryHost host) {
+        getState(host).hasPendingCommand = true;
+        if (host.connection() instanceof HostConnectionConfig.LocalConnection) {
+            files.recordCommandOnController(task);
         }
     }
 

@@ -15,6 +15,6 @@ public interface HostReader {
     /** Runs a command that changes nothing. Returns empty if the host is simulated or the command does not succeed. */
     Optional<CommandResult> read(InventoryHost host, RunCommandAction command);
 
-    /** Returns whether the user permits commands of the playbook's author before the run starts. */
+    /** Returns whether the user permits the tasks that have {@code check_mode: false} to run before the run starts. */
     boolean allowsCommands();
 }

@@ -51,6 +51,9 @@ final class HostState {
     final Set<String> moduleFlags = new HashSet<>();
     boolean hasFacts;
 
+    /** Whether an earlier task runs a command of the author on this host. */
+    boolean hasPendingCommand;
+
     /** The user as whom Ansible would have gathered the facts, unless that is the user of the connection. */
     Optional<String> factUser = Optional.empty();
 

@@ -52,6 +52,9 @@ record Lookups(TaskScope scope) {
         boolean skips = name.equals("first_found") && options.takeFlag("skip", false);
         boolean strips = name.equals("file") && options.takeFlag("rstrip", true);
         TaskScope.requireNoneLeft(options);
+        if (name.equals("file") || name.equals("fileglob")) {
+            streamNames(terms).forEach(file -> files.requireNoPendingCommand(file, scope.task));
+        }
         Stream<?> found = switch (name) {
             case "list" -> terms.stream();
             case "items" -> flatten(terms, 1).stream();

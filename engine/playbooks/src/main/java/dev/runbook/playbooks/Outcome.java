@@ -33,13 +33,16 @@ sealed interface Outcome {
 
     /** Whether a command may run before the run starts, so that the plan can use its result. */
     enum Preview {
-        /** The command is known to be read-only. */
+        /** The command is the script of a module that only reads, such as {@code stat}. */
         ALWAYS,
-        /** The author has declared that the command is safe in a dry run. */
+        /** The author has declared that the command is safe in a dry run, so {@code plan --run-probes} may run it. */
         IF_ALLOWED,
-        /** The author has declared that the command changes nothing. It runs only if the plan needs its result. */
-        IF_NEEDED,
-        NEVER
+        NEVER;
+
+        /** Returns what the author of a task has declared. The text of a command does not show what it does. */
+        static Preview declaredBy(TaskScope scope) {
+            return scope.findFlag("check_mode").orElse(true) ? NEVER : IF_ALLOWED;
+        }
     }
 
     /**

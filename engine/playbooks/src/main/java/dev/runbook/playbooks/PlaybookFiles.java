@@ -1,6 +1,7 @@
 package dev.runbook.playbooks;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SourcePosition;
 import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.jinja.JinjaTemplate;
 import dev.runbook.formats.yaml.YamlDocument;
@@ -47,6 +48,7 @@ final class PlaybookFiles {
     private final Map<String, Scalar> settings;
     private final Map<Path, YamlValue> documents = new LinkedHashMap<>();
     private final Map<Path, JinjaTemplate> templates = new HashMap<>();
+    private Optional<SourcePosition> firstCommandOnController = Optional.empty();
 
     PlaybookFiles(InvocationEnvironment environment, Inventory inventory, Consumer<Problem> problems) {
         this.environment = environment;
@@ -159,11 +161,41 @@ final class PlaybookFiles {
                 .toList();
     }
 
+    void recordCommandOnController(Task task) {
+        if (firstCommandOnController.isEmpty()) {
+            firstCommandOnController = Optional.of(task.own().position());
+        }
+    }
+
+    /** Refuses to read a file now if the command of an earlier task may still write it. */
+    void requireNoPendingCommand(String name, Task task) {
+        if (firstCommandOnController.isEmpty()) {
+            return;
+        }
+        var command = firstCommandOnController.get();
+        // A task is evaluated again for each host and item.
+        if (!command.equals(task.own().position())) {
+            throw Refusals.create(
+                    "run-time-value",
+                    "the plan would read \"" + name + "\" on the controller before the command at " + command.file()
+                            + ":" + command.line() + " has run there",
+                    "split the playbook into two runs at this task. If the command does not write the file, read the"
+                            + " file in a task above the command");
+        }
+    }
+
     /** Finds a file or directory for a task, first in the given subdirectory of each place. */
     Optional<Path> find(String subdirectory, String name, Task task, Play play) {
-        return Stream.of(name)
-                .filter(text -> text.matches("\\P{Cntrl}+"))
-                .flatMap(_ -> listSearchPath(task, play).stream())
+        if (!name.matches("\\P{Cntrl}+")) {
+            return Optional.empty();
+        }
+        var searchPath = listSearchPath(task, play);
+        // The files of the playbook and its roles are its sources, which are read before the run.
+        if (name.startsWith("~")
+                || (name.startsWith("/") && searchPath.stream().noneMatch(Path.of(name)::startsWith))) {
+            requireNoPendingCommand(name, task);
+        }
+        return searchPath.stream()
                 .flatMap(base -> Stream.of(base.resolve(subdirectory), base))
                 .map(base -> name.startsWith("~")
                         ? environment.resolvePath(name)

@@ -149,9 +149,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                 "(%1$s.stdout | from_json if (%1$s.stdout | trim)[:1] in ['{', '['] else undef())".formatted(result),
                 "failed",
                 "(" + result + ".code not in " + action.options().orElseThrow().okCodes() + ")");
-        var preview = !action.isObservation()
-                ? Outcome.Preview.NEVER
-                : scope.findFlag("check_mode").orElse(true) ? Outcome.Preview.IF_NEEDED : Outcome.Preview.IF_ALLOWED;
+        var preview = action.isObservation() ? Outcome.Preview.declaredBy(scope) : Outcome.Preview.NEVER;
         return new Outcome.Command(action, preview, false, fields, Map.of(), Optional.empty());
     }
 

@@ -155,6 +155,11 @@ record TaskEvaluator(TaskScope scope) {
             case "meta" -> new Outcome.Meta(arguments.takeText(FreeForm.TEXT));
             case "setup", "gather_facts" -> {
                 arguments.ignore("gather_subset", "gather_timeout", "filter");
+                if (scope.state.hasFacts && scope.state.hasPendingCommand) {
+                    throw Refusals.unsupported(
+                            "gathering the facts again after a command",
+                            "facts are gathered once, before the run. Split the playbook into two runs at this task");
+                }
                 yield new Outcome.Meta("setup");
             }
             case "ping", "wait_for_connection" -> new Outcome.Passed();

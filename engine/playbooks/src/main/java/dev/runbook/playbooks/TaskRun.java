@@ -274,7 +274,15 @@ final class TaskRun {
             Outcome.Command command, TaskEvaluator.Evaluation evaluation, Condition base, Map<String, Object> locals) {
         var condition = base;
         var results = new LinkedHashMap<Condition, Map<Object, Object>>();
+        boolean hasUntil =
+                task.find("until").isPresent() || task.find("retries").isPresent();
         if (command.skipCheck().isPresent()) {
+            if (hasUntil) {
+                // Ansible checks the path before every attempt, but a run would check it only before the first.
+                throw Refusals.unsupported(
+                        "repeating a command that has `creates` or `removes`",
+                        "test for the path in the command itself");
+            }
             var check = command.skipCheck().get();
             var sample = createSample(check, Outcome.Preview.ALWAYS, base, false);
             var id = registerResult(sample);
@@ -296,8 +304,6 @@ final class TaskRun {
             results.put(base.and(skips), unchanged);
             condition = base.and(skips.negate().orElseThrow());
         }
-        boolean hasUntil =
-                task.find("until").isPresent() || task.find("retries").isPresent();
         boolean toleratesFailure = evaluation.ignoresErrors() || isRescued;
         boolean judgesResult =
                 toleratesFailure || hasUntil || task.find("failed_when").isPresent();
@@ -331,17 +337,15 @@ final class TaskRun {
         }
         boolean isEager = register.isPresent() || !command.facts().isEmpty();
         expansion.writer.insertAt(position);
-        writeCommand(
-                action,
-                id,
-                condition,
-                hasUntil && toleratesFailure,
-                isEager && command.preview() != Outcome.Preview.IF_NEEDED ? tryGet(sample) : Optional.empty());
+        writeCommand(action, id, condition, hasUntil && toleratesFailure, isEager ? tryGet(sample) : Optional.empty());
         var text = DeferredValues.format("the task has failed with status ") + " ~ " + id + ".code"
                 + (action.streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::hidesOutput)
                         ? ""
                         : " ~ ': ' ~ " + id + ".stderr");
         finish(result, evaluation, condition, branches.toMessage(branches.defer(text)));
+        if (command.reportsChange()) {
+            expansion.recordCommand(task, delegate.orElse(state.host));
+        }
         results.put(condition, result);
         return branches.combine(results);
     }
@@ -405,6 +409,11 @@ final class TaskRun {
             }
             if (preview != Outcome.Preview.ALWAYS && !hidesOutput) {
                 expansion.requireCommands(subject);
+                // The command may be safe only under its condition, so an unknown condition is not enough.
+                if (!condition.isAlways()
+                        && !branches.isFalseNow(condition.negate().orElseThrow())) {
+                    throw Branches.createUnknownValueError(subject);
+                }
             }
             if (read.isEmpty() && !hidesOutput) {
                 read.add(expansion.read(host, action));

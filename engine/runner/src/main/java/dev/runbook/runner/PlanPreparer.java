@@ -131,7 +131,7 @@ final class PlanPreparer {
         ProbeResults results;
         if (probes.hosts().isEmpty() || engine.connector().isSimulated(probes.hosts())) {
             results = probes.collectSampleResults();
-        } else if (listener.isProbeExecutionAllowed()) {
+        } else if (listener.isProbeExecutionAllowed() || listener.confirmProbes(probes.describeCommands())) {
             try (var fleet = engine.connector().open(probes.hosts())) {
                 results = probes.run(fleet);
             }
@@ -139,9 +139,9 @@ final class PlanPreparer {
             return new PlanResult.InvalidInput(List.of(Problem.at(
                     loaded.runbook().probes().getFirst().call().position(),
                     "probes-not-allowed",
-                    "cannot plan this runbook without --run-probes, because planning executes the commands of its"
-                            + " \"probes\" section on the hosts",
-                    "review the probes and add --run-probes, or use --simulate to plan with their sample output")));
+                    "cannot plan this runbook without permission to run the commands of its \"probes\" section on the hosts",
+                    "review the probes. Then add --run-probes to `plan`, or confirm them when `apply` asks. Use"
+                            + " --simulate to plan with their sample output")));
         }
         if (!probes.problems().isEmpty()) {
             return new PlanResult.PreflightFailure(probes.problems());

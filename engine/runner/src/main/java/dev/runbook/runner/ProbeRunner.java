@@ -78,6 +78,17 @@ final class ProbeRunner {
                 .toList();
     }
 
+    /** Returns one line for each distinct command, with its hosts. */
+    List<String> describeCommands() {
+        var hostsByCommand = new LinkedHashMap<String, List<String>>();
+        probes.forEach((key, probe) -> hostsByCommand
+                .computeIfAbsent(CommandText.formatCommandLine(probe.argv()), _ -> new ArrayList<>())
+                .add(key.host()));
+        var lines = new ArrayList<String>();
+        hostsByCommand.forEach((command, hosts) -> lines.add(String.join(", ", hosts) + ": " + command));
+        return lines;
+    }
+
     private List<ProbeResults.ProbeKey> listProbesOnHost(String host) {
         return probes.keySet().stream().filter(key -> key.host().equals(host)).toList();
     }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks what a playbook gains over Ansible, and what is refused. {@link PlaybookDifferentialTest} compares the rest. */
 class PlaybooksTest extends LocalShellsTestBase {
@@ -142,6 +143,88 @@ class PlaybooksTest extends LocalShellsTestBase {
                 apply(PLAY + "    - {command: 'false', register: check, until: check.rc == 0, retries: 1, delay: 0}");
 
         assertThat(getFailure(result).summary()).contains("`check.rc == 0` is false");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "until: result.rc == 0",
+                "until: result.stdout == '3', failed_when: false",
+                "until: result is succeeded, changed_when: false",
+                "name: without a condition"
+            })
+    void repeatsCommandUntilItSucceeds(String keywords) throws Exception {
+        succeed(PLAY + "    - {shell: 'echo x >>DIR/log; wc -l <DIR/log; test $(wc -l <DIR/log) = 3', register: result,"
+                + " retries: 5, delay: 0, " + keywords + "}");
+
+        assertThat(directory.resolve("log")).hasContent("x\nx\nx");
+    }
+
+    @Test
+    void runsEveryCommandOnceAtItsPosition() throws Exception {
+        isProbeExecutionAllowed = false;
+        write("version", "echo version >>log");
+        try (var plan = prepare(PLAY + """
+                    - shell: echo backup >>log
+                    - {command: sh version, register: version, changed_when: false, check_mode: false}
+                    - {shell: echo wipe | tee -a log, register: wiped, changed_when: false}
+                    - {shell: echo end >>log, when: wiped.stdout == 'wipe' and version.rc == 0}
+                """)) {
+            assertThat(directory.resolve("log")).doesNotExist();
+            assertThat(engine.apply(plan, listener).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        }
+
+        assertThat(directory.resolve("log")).hasContent("backup\nversion\nwipe\nend");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | run-time-value     | command: echo text
+            true  | run-time-value     | command: touch ran, changed_when: false
+            true  | run-time-value     | command: touch ran, check_mode: false, when: first.rc == 0
+            false | probes-not-allowed | command: touch ran, changed_when: false, check_mode: false
+            """)
+    void refusesOutputOfCommandAsArgument(boolean runsProbes, String code, String task) throws Exception {
+        isProbeExecutionAllowed = runsProbes;
+        plan(PLAY + """
+                    - {command: 'false', register: first, ignore_errors: true}
+                    - {%s, register: result}
+                    - copy: {content: '{{ result.stdout }}', dest: DIR/x}
+                """.formatted(task));
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains(code, "runbook.yml:6:");
+        assertThat(directory.resolve("ran")).doesNotExist();
+    }
+
+    @Test
+    void usesOutputOfCommandThatMayRunAsProbe() throws Exception {
+        succeed(PLAY + """
+                    - {command: echo text, check_mode: false, register: result}
+                    - copy: {content: '{{ result.stdout }}', dest: DIR/x}
+                """);
+
+        assertThat(directory.resolve("x")).hasContent("text");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {debug: {var: item}, with_fileglob: DIR/*.db}   | before the command at
+            {debug: {var: item}, with_file: inventory.yml}  | before the command at
+            {copy: {src: /etc/passwd, dest: DIR/x}}         | before the command at
+            {setup: {}}                                     | gathering the facts again
+            """)
+    void refusesReadThatWouldMissTheEffectOfEarlierCommand(String task, String cause) throws Exception {
+        plan("- hosts: a\n  tasks:\n    - command: touch DIR/one.db\n    - " + task);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains(cause, "runbook.yml:4:");
     }
 
     @Test
@@ -306,7 +389,6 @@ class PlaybooksTest extends LocalShellsTestBase {
         write("x", "x");
 
         try (var prepared = prepare(PLAY + """
-                    - {command: /bin/bash --version, changed_when: false}
                     - {stat: {path: DIR/x}, register: old}
                     - {copy: {content: x, dest: DIR/x}, when: old.stat.exists}
                 """)) {
@@ -317,6 +399,7 @@ class PlaybooksTest extends LocalShellsTestBase {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             {mount: {path: /mnt, state: mounted}}                    | mount
+            {command: 'true', args: {creates: DIR/x}, retries: 2}    | repeating a command
             {command: 'true', async: 5}                              | async
             {copy: {content: x, dest: DIR/x, colour: red}}           | colour
             {debug: {msg: '{{ lookup(''pipe'', ''true'') }}'}}       | pipe

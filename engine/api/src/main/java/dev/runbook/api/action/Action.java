@@ -75,7 +75,7 @@ public sealed interface Action
 
     /**
      * Returns whether the action has no effect on the host or anywhere else. A run of only such actions needs no
-     * confirmation.
+     * confirmation, unless it runs a command of the runbook's author.
      */
     default boolean isObservation() {
         return isRepeatableCheck() && !changesHostState();

@@ -201,7 +201,7 @@ final class ActionBatchExecution {
                         new OperationFailure(summary, failure.command(), failure.exitCode(), failure.stderr()), took);
             }
             listener.onWaiting(index, summary);
-            shell.sendScript(BatchScriptRenderer.renderRetryPause(index, policy.delay()));
+            shell.sendScript(BatchScriptRenderer.renderRetryPause(batch, index, policy.delay()));
             var pause = shell.awaitResult(index, Deadline.after(policy.delay().plus(grace)));
             if (pause.status() != 0) {
                 return ActionResultParser.parseActionResult(command, pause, watch);
@@ -274,7 +274,7 @@ final class ActionBatchExecution {
                 return ActionResultParser.parseActionResult(change, written, watch);
             }
             listener.onWaiting(index, written.describeFailure());
-            shell.sendScript(BatchScriptRenderer.renderRetryPause(index, Duration.ofSeconds(1)));
+            shell.sendScript(BatchScriptRenderer.renderRetryPause(batch, index, Duration.ofSeconds(1)));
             var pause = awaitScriptResult(index);
             if (pause.status() != 0) {
                 return ActionResultParser.parseActionResult(change, pause, watch);

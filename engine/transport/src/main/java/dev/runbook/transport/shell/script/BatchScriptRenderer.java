@@ -73,8 +73,13 @@ public final class BatchScriptRenderer {
     }
 
     /** Renders a shell call that pauses before a failed action is retried, and lets the batch continue. */
-    public static String renderRetryPause(int index, Duration delay) {
-        return renderFunctionCall("rb_pause_before_retry", List.of(Integer.toString(index), formatSeconds(delay)));
+    public static String renderRetryPause(ActionBatch batch, int index, Duration delay) {
+        return renderFunctionCall(
+                "rb_pause_before_retry",
+                List.of(
+                        Integer.toString(index),
+                        formatSeconds(delay),
+                        Long.toString(batch.numbers().get(index))));
     }
 
     public static String renderBatchEnd() {
