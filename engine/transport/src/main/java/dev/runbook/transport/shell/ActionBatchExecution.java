@@ -233,6 +233,7 @@ final class ActionBatchExecution {
             failure = TaskWatchdog.runUntilCancelled(
                     controllerActions.cancelled(),
                     _ -> controllerActions.uploadFile(
+                            batch.run(),
                             send,
                             createTransferProgressListener(send.size()),
                             seen -> listener.onWaiting(index, seen)));
@@ -240,11 +241,19 @@ final class ActionBatchExecution {
             failure = Optional.of("upload of " + send.path() + " did not complete: " + e.getMessage());
         }
         if (failure.isPresent()) {
-            return ActionResultParser.createFailedResult(failure.get(), watch);
+            return abortTransfer(index, failure.get());
         }
         var completion = BatchScriptRenderer.renderAction(
                 batch, index, ActionScriptRenderer.renderUploadCompletionCommand(send), true);
         return ActionResultParser.parseActionResult(send, sendAndAwait(index, completion), watch);
+    }
+
+    /** Ends the processes of a failed transfer on the host, so that nothing is written after the failure is reported. */
+    private ActionResult abortTransfer(int index, String reason)
+            throws ShellDisconnectedException, PreviousBatchStillRunningException {
+        // The host refuses only if a newer connection has the lock, and that connection ends the processes itself.
+        sendAndAwait(index, BatchScriptRenderer.renderQuery(index, List.of("rb_abort_transfer")));
+        return ActionResultParser.createFailedResult(reason, watch);
     }
 
     private ActionResult editFile(int index, PathAction change, PathAction.Edit edit)
@@ -292,11 +301,11 @@ final class ActionBatchExecution {
         try {
             sha256 = TaskWatchdog.runUntilCancelled(
                     controllerActions.cancelled(),
-                    _ -> new FileRelay(relay, controllerActions.node(), controllerActions.cancelled())
+                    _ -> new FileRelay(batch.run(), relay, controllerActions.node(), controllerActions.cancelled())
                             .execute(this::createTransferProgressListener));
         } catch (IOException e) {
             // The broken connection may be that of the source. The destination file is untouched in any case.
-            return ActionResultParser.createFailedResult(e.getMessage(), watch);
+            return abortTransfer(index, String.valueOf(e.getMessage()));
         }
         script.append(
                 BatchScriptRenderer.renderAction(batch, index, List.of("rb_finish_relay", relay.path(), sha256), true));

@@ -21,7 +21,7 @@ import java.util.function.LongFunction;
  * Streams a file from one host through the controller to a {@code .part} file on another host. Unlike {@link
  * HostToHostFileTransfer}, a relay needs no route between the hosts and opens no port.
  */
-record FileRelay(TransferAction.RelayFile relay, RemoteShellNode target, BooleanSupplier cancelled) {
+record FileRelay(String run, TransferAction.RelayFile relay, RemoteShellNode target, BooleanSupplier cancelled) {
     /**
      * Transfers the file, and returns the SHA-256 that it had on the source host.
      *
@@ -37,7 +37,7 @@ record FileRelay(TransferAction.RelayFile relay, RemoteShellNode target, Boolean
             throw new InterruptedIOException("cancelled");
         }
         try (var reader = source.openAdditionalShell();
-                var writer = target.openBulkShell()) {
+                var writer = target.openReceivingShell(run)) {
             if (cancelled.getAsBoolean()) {
                 throw new IOException("cancelled");
             }

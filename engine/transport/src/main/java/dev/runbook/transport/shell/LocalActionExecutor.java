@@ -54,13 +54,14 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
      * @throws ShellDisconnectedException if the connection is lost during the upload. The next attempt sends only the
      *     remainder.
      */
-    Optional<String> uploadFile(TransferAction.SendFile send, LongConsumer onProgress, Consumer<String> onStatus)
+    Optional<String> uploadFile(
+            String run, TransferAction.SendFile send, LongConsumer onProgress, Consumer<String> onStatus)
             throws ShellDisconnectedException {
         try {
             if (send.needsLocalSourceFile() && Files.size(send.source()) != send.size()) {
                 return Optional.of(send.source() + " has changed since planning: expected " + send.size() + " bytes");
             }
-            try (var shell = node.openBulkShell()) {
+            try (var shell = node.openReceivingShell(run)) {
                 var notLoaded = downloadFromStore(send, shell, onProgress, onStatus);
                 if (notLoaded.isPresent() && !send.needsLocalSourceFile()) {
                     return notLoaded.map(reason ->

@@ -437,6 +437,19 @@ public final class RemoteShellNode implements Node {
         return opened;
     }
 
+    /** Opens a shell that receives a file. The run can kill the processes of that shell if the transfer fails. */
+    RemoteShellSession openReceivingShell(String run) throws NodeUnreachableException, ShellDisconnectedException {
+        var shell = openBulkShell();
+        try {
+            shell.sendScript(BatchScriptRenderer.renderReceiverStart(run));
+            shell.awaitResult(0, Deadline.after(settings.startTimeout()));
+            return shell;
+        } catch (ShellDisconnectedException e) {
+            shell.close();
+            throw e;
+        }
+    }
+
     /** Opens another shell on this host's connection, to send a file to another host. May be called from any thread. */
     RemoteShellSession openAdditionalShell() throws NodeUnreachableException {
         var current = link;

@@ -68,6 +68,11 @@ class StalledTransferTest {
 
             assertThat(result.succeeded()).isFalse();
             assertThat(result.toString()).containsPattern("(no progress|no data received) for 1 s");
+            // A stalled upload drops the connection, so its processes end with the next batch, as in a rollback.
+            target.execute(
+                    new ActionBatch("r1", 1, 2, List.of(new TransferAction.FetchFile("/dev/null", directory, NEVER))),
+                    (_, _) -> {});
+            assertReceiverHasEnded(stall);
         }
     }
 
@@ -86,7 +91,17 @@ class StalledTransferTest {
                     .isInstanceOf(ActionResult.FailedResult.class)
                     .asString()
                     .doesNotContain("no response within");
+            assertReceiverHasEnded(stall);
             target.releaseLock(CLAIM);
+        }
+    }
+
+    /** A receiver that outlived its transfer would write the file after the rollback has removed it. */
+    private void assertReceiverHasEnded(Stall stall) throws Exception {
+        var hanging = directory.resolve("hanging");
+        if ((stall == Stall.UPLOAD || stall == Stall.RELAY_TARGET) && Files.exists(hanging)) {
+            var workingDirectory = Path.of("/proc", Files.readString(hanging).strip(), "cwd");
+            TestWaits.waitUntil(Duration.ofSeconds(30), () -> !Files.exists(workingDirectory));
         }
     }
 
@@ -112,7 +127,7 @@ class StalledTransferTest {
                 directory.resolve(stall.host).resolve(stall.program), """
             #!/bin/sh
             case "$*" in *bs=1048576* | -dcq | '-1 -c') ;; *) PATH=${PATH#*:} exec "${0##*/}" "$@" ;; esac
-            touch %1$s
+            echo $$ >%1$s.new && mv %1$s.new %1$s
             while [ -e %1$s ]; do sleep 0.2; done
             """.formatted(directory.resolve("hanging")));
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -82,6 +82,11 @@ public final class BatchScriptRenderer {
                         Long.toString(batch.numbers().get(index))));
     }
 
+    /** Renders a script, with the result index 0, that marks its shell as the receiver of a file for a run. */
+    public static String renderReceiverStart(String run) {
+        return renderFunctionCall("rb_mark_receiver", List.of(run)) + renderQuery(0, List.of("true"));
+    }
+
     public static String renderBatchEnd() {
         return "rb_close_batch\n";
     }

@@ -17,7 +17,10 @@ rb_open_batch() { # run epoch session batch action-to-keep seconds
     # A controller that has lost the lock can no longer act, and must not look like a newer connection of the current
     # lock holder.
     if rb_holds_lock "$1" "$2"; then
+        { read -r rb_entry <"$rb_run/session"; } 2>/dev/null || rb_entry=
         printf '%s\n' "$rb_session" 1<>"$rb_run/session"
+        # An earlier connection may have been lost during a transfer.
+        [ "$rb_entry" = "$rb_session" ] || rb_kill_receivers
         if ! { command exec 9>>"$rb_run/inflight"; } || ! rb_await_older_shell "$5" "$6"; then
             rb_send_message blocked "an earlier action of run $1 is still running on this host"
             return 0

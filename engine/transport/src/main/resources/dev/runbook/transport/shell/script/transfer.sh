@@ -17,6 +17,34 @@ rb_enter_upload_directory() { # path
     if [ "$rb_upload" = "$1" ]; then rb_require_private_parent "$1"; else rb_require_parent "$rb_upload"; fi
 }
 
+# Marks this shell and every process that it starts as a receiver of a file. Closing the connection does not end such
+# processes, so a download or a delayed write would go on after the rollback. The mark is an inherited descriptor, which
+# a process keeps when its parent exits.
+rb_mark_receiver() { # run
+    { command exec 9<"$rb_root/runs/$1/session"; } 2>/dev/null || :
+}
+
+# Kills the receivers of the run in rb_run. The search is repeated, because a receiver may just have started a process.
+# A process that waits for a hung disk does not exit, so the repetitions are limited.
+rb_kill_receivers() {
+    for _ in 1 2 3 4 5 6 7 8 9 10; do
+        rb_receiver=
+        for rb_item in /proc/[0-9]*; do
+            # shellcheck disable=SC3013 # POSIX has -ef since 2024, and dash and BusyBox had it long before
+            [ "$rb_item/fd/9" -ef "$rb_run/session" ] || continue
+            rb_receiver=${rb_item#/proc/}
+            kill -KILL "$rb_receiver" 2>/dev/null || :
+        done
+        [ -n "$rb_receiver" ] || return 0
+        sleep 0.1
+    done
+}
+
+rb_abort_transfer() {
+    rb_require_current_session
+    rb_kill_receivers
+}
+
 rb_begin_upload() { # path sha256
     rb_enter_upload_directory "$1"
     if rb_exists "$rb_leaf"; then
