@@ -114,8 +114,7 @@ final class BackupCreateCommand implements Callable<Integer> {
         chosen.warnings().forEach(reason -> terminal.printNote("runbook: " + reason));
         var target = new BackupTarget(
                 url.replaceFirst("/+$", ""),
-                BackupName.generateForNewBackup(url, Instant.now(), chosen.revision())
-                        .baseName(),
+                BackupName.generateForNewBackup(url, Instant.now()).baseName(),
                 BackupTarget.SNAPSHOT,
                 recipients,
                 encryption.signingKey());
@@ -130,7 +129,7 @@ final class BackupCreateCommand implements Callable<Integer> {
         DefaultBackupWriter.findWarning(manifest).ifPresent(warning -> terminal.printNote("runbook: " + warning));
         terminal.printResult(
                 BackupFormatter.toJsonLine(manifest, target.signingKey().isPresent()),
-                target.location() + ": snapshot of " + chosen.name() + ", "
+                target.withStem(manifest.backup()).location() + ": snapshot of " + chosen.name() + ", "
                         + DefaultBackupWriter.formatSummary(manifest));
         return ExitCode.DONE.number();
     }

@@ -17,7 +17,7 @@ final class BackupFormatter {
                 cluster,
                 backup.name().baseName(),
                 backup.name().taken(),
-                backup.name().revision(),
+                backup.revision(),
                 backup.size(),
                 backup.determineIntegrityStatus(),
                 backup.findProblem(),

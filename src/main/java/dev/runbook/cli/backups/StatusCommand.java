@@ -151,7 +151,8 @@ final class StatusCommand implements Callable<Integer> {
         return new ClusterBackupStatus(
                 cluster.name(),
                 cluster.findNewestCompleteBackup()
-                        .map(backup -> new ClusterBackupStatus.LatestBackup(backup.name(), backup.size())),
+                        .map(backup -> new ClusterBackupStatus.LatestBackup(
+                                backup.name().withRevision(backup.revision()), backup.size())),
                 cluster.listCheckResults(),
                 cluster.listFutureDatedBackups().size());
     }

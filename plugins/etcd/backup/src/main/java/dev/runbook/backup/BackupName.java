@@ -15,9 +15,16 @@ import java.util.regex.Pattern;
  *
  * @param cluster the last directory in the store's URL
  * @param taken the time of the backup, in whole seconds
- * @param revision the member's revision when the backup started. The manifest has the exact revision.
+ * @param revision the revision of the snapshot, or {@link #UNKNOWN_REVISION}
  */
 public record BackupName(String cluster, Instant taken, long revision) {
+    /**
+     * The revision of a name such as {@code prod-20261218T145500Z-rX}, which stands for the backup of that time. etcd does
+     * not report the revision of a snapshot, so the revision is known only after the last byte. Plans use this
+     * name, and so do the objects that must be named earlier.
+     */
+    public static final long UNKNOWN_REVISION = -1;
+
     public static final Comparator<BackupName> OLDEST_FIRST =
             Comparator.comparing(BackupName::taken).thenComparingLong(BackupName::revision);
 
@@ -25,11 +32,23 @@ public record BackupName(String cluster, Instant taken, long revision) {
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
-    private static final Pattern STEM = Pattern.compile("(" + CLUSTER + ")-(\\d{8}T\\d{6}Z)-r(\\d{1,18})");
+    private static final Pattern STEM = Pattern.compile("(" + CLUSTER + ")-(\\d{8}T\\d{6}Z)-r(?:X|(\\d{1,18}))");
 
-    /** Creates the name of a new backup from the cluster name in the store URL, the time and the etcd revision. */
-    public static BackupName generateForNewBackup(String store, Instant taken, long revision) {
-        return new BackupName(parseClusterName(store), taken.truncatedTo(ChronoUnit.SECONDS), revision);
+    /** Creates the name of a new backup from the cluster name in the store URL and the time. */
+    public static BackupName generateForNewBackup(String store, Instant taken) {
+        return new BackupName(parseClusterName(store), taken.truncatedTo(ChronoUnit.SECONDS), UNKNOWN_REVISION);
+    }
+
+    public boolean hasRevision() {
+        return revision != UNKNOWN_REVISION;
+    }
+
+    public BackupName withRevision(long snapshotRevision) {
+        return new BackupName(cluster, taken, snapshotRevision);
+    }
+
+    public BackupName withoutRevision() {
+        return withRevision(UNKNOWN_REVISION);
     }
 
     /**
@@ -58,7 +77,12 @@ public record BackupName(String cluster, Instant taken, long revision) {
 
     /** Returns the name of the backup without any file extension. */
     public String baseName() {
-        return cluster + "-" + TIMESTAMP_FORMAT.format(taken) + "-r" + revision;
+        return prefix() + (hasRevision() ? Long.toString(revision) : "X");
+    }
+
+    /** Returns the name up to the revision, with which every object of the backup begins. */
+    public String prefix() {
+        return cluster + "-" + TIMESTAMP_FORMAT.format(taken) + "-r";
     }
 
     /** Parses a backup name. Returns empty if the text is not a valid backup name. */
@@ -71,7 +95,7 @@ public record BackupName(String cluster, Instant taken, long revision) {
             return Optional.of(new BackupName(
                     matcher.group(1),
                     TIMESTAMP_FORMAT.parse(matcher.group(2), Instant::from),
-                    Long.parseLong(matcher.group(3))));
+                    matcher.group(3) == null ? UNKNOWN_REVISION : Long.parseLong(matcher.group(3))));
         } catch (DateTimeException e) {
             return Optional.empty();
         }

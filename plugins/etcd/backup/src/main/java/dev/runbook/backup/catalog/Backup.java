@@ -112,6 +112,14 @@ public record Backup(
                 .map(BackupManifest.Snapshot.class::cast);
     }
 
+    /**
+     * Returns the revision of the snapshot, or 0 if it is unknown. The manifest takes precedence, because the name of an
+     * older backup has the revision at which the backup was planned.
+     */
+    public long revision() {
+        return findSnapshotContent().map(BackupManifest.Snapshot::revision).orElse(Math.max(0, name.revision()));
+    }
+
     /** Returns the location that selects this backup, given the URL or the path of the store in which it was found. */
     public String formatLocationIn(String store) {
         var urlAndOptions = store.split("(?=\\?)", 2);

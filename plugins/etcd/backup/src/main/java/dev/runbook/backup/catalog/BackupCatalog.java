@@ -1,7 +1,6 @@
 package dev.runbook.backup.catalog;
 
 import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toMap;
 
 import dev.runbook.backup.BackupCheckResult;
@@ -101,14 +100,29 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
     /** Lists the backups and their objects, newest first, without reading any object. */
     static Map<BackupListEntry, List<BackupStoreObject>> listObjectsByBackup(BackupStore store, String prefix)
             throws IOException {
-        return store.list(prefix).stream()
-                .flatMap(object -> BackupStoreObject.fromStoredObject(object).stream())
-                .collect(groupingBy(
-                        object -> new BackupListEntry(object.directory(), object.backup()),
-                        () -> new TreeMap<>(
-                                Comparator.comparing(BackupListEntry::name, BackupName.OLDEST_FIRST.reversed())
-                                        .thenComparing(BackupListEntry::directory)),
-                        toList()));
+        var listed = new TreeMap<BackupListEntry, List<BackupStoreObject>>(
+                Comparator.comparing(BackupListEntry::name, BackupName.OLDEST_FIRST.reversed())
+                        .thenComparing(BackupListEntry::directory)
+                        .thenComparing(entry -> entry.name().cluster()));
+        for (var stored : store.list(prefix)) {
+            var object = BackupStoreObject.fromStoredObject(stored);
+            if (object.isPresent()) {
+                var backup = new BackupListEntry(
+                        object.get().directory(), object.get().backup());
+                listed.computeIfAbsent(backup, _ -> new ArrayList<>()).add(object.get());
+            }
+        }
+        // Objects that were named before the revision was known belong to the snapshot with the same time.
+        for (var backup : List.copyOf(listed.keySet())) {
+            if (backup.name().hasRevision()) {
+                var named = listed.remove(
+                        new BackupListEntry(backup.directory(), backup.name().withoutRevision()));
+                if (named != null) {
+                    listed.computeIfAbsent(backup, _ -> new ArrayList<>()).addAll(named);
+                }
+            }
+        }
+        return listed;
     }
 
     /**

@@ -81,7 +81,7 @@ public final class BackupFinder {
     private static Backup findByName(
             BackupStore store, BackupSelector.BackupNameSelector choice, Optional<AllowedSigners> signers, Instant now)
             throws IOException {
-        var listed = BackupCatalog.listObjectsByBackup(store, choice.name().baseName() + ".");
+        var listed = BackupCatalog.listObjectsByBackup(store, choice.name().prefix());
         return BackupCatalog.read(
                         store,
                         new ManifestAuthenticator(signers, Optional.empty()),
@@ -91,6 +91,8 @@ public final class BackupFinder {
                         new ArrayList<>())
                 .stream()
                 .filter(backup -> !backup.parts().isEmpty())
+                .filter(backup -> choice.name().equals(backup.name())
+                        || choice.name().equals(backup.name().withoutRevision()))
                 .findFirst()
                 .orElseThrow(() -> new BackupException(
                         "backup " + choice.name().baseName() + " not found in " + store.url(), LIST_HINT));

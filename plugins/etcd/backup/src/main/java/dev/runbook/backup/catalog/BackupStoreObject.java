@@ -25,7 +25,7 @@ record BackupStoreObject(StoredObject stored, String directory, BackupName backu
 
     static final String SNAPSHOT = "db";
 
-    private static final Pattern NAME = Pattern.compile("(?:(.*)/)?([^/]+?-\\d{8}T\\d{6}Z-r\\d{1,18})\\.([^/]+)");
+    private static final Pattern NAME = Pattern.compile("(?:(.*)/)?([^/]+?-\\d{8}T\\d{6}Z-r(?:X|\\d{1,18}))\\.([^/]+)");
     private static final Pattern CHECK = Pattern.compile("check-\\d{8}T[\\d.]+Z\\.json");
     private static final Pattern DATA = Pattern.compile("(?:(" + SNAPSHOT + ")|(.+)\\.tar)(?:\\.zst)?(?:\\.age)?");
 

@@ -48,7 +48,7 @@ public final class BackupMetrics {
                         toTimestamp(cluster.latest().map(latest -> latest.name().taken())));
         addGauge(
                 "latest_revision",
-                "The etcd revision at the start of the newest complete backup.",
+                "The etcd revision of the newest complete backup.",
                 cluster -> cluster.latest().map(latest -> latest.name().revision()));
         addGauge(
                 "latest_size_bytes",

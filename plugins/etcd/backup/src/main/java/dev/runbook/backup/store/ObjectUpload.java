@@ -12,6 +12,13 @@ public interface ObjectUpload extends AutoCloseable {
     OutputStream outputStream();
 
     /**
+     * Changes the last segment of the name under which the object will be published.
+     *
+     * @return false if the name stays, because the store fixes the name at the start of an upload, as S3 does
+     */
+    boolean tryRename(String fileName);
+
+    /**
      * Completes the upload, so that the object is durable and visible under its name.
      *
      * @throws BackupStoreException with {@link FailureKind#ALREADY_EXISTS} if another object has been published under

@@ -78,18 +78,30 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
             throws IOException, NodeUnreachableException, MemberUnreachableException {
         var revision = new StreamingRevisionScanner();
         try (var store = stores.open(target.store());
-                var metadata = new SnapshotMetadataCollector(
-                        source,
-                        readEarlierBackups(store, target),
-                        () -> revision.findLatestRevision(Path.of(target.name())))) {
+                var metadata = new SnapshotMetadataCollector(source, readEarlierBackups(store, target))) {
             var stored = writeBackupPart(store, target, "", plain -> {
                 var streamed = source.stream(new RevisionScanningOutputStream(plain, revision));
-                metadata.start();
-                return new PlaintextDigest(streamed.size(), streamed.sha256());
+                long latest = findLatestRevision(revision, target);
+                metadata.start(latest);
+                return new WrittenData(streamed.size(), streamed.sha256(), insertRevision(target, latest));
             });
-            return writeManifest(store, target, stored, metadata.awaitResult(), source.run());
+            var snapshot = metadata.awaitResult();
+            return writeManifest(store, insertRevision(target, snapshot.revision()), stored, snapshot, source.run());
         } catch (BackupStoreException | BackupCryptoException e) {
             throw appendHintToMessage(e);
+        }
+    }
+
+    private static BackupTarget insertRevision(BackupTarget target, long revision) {
+        var name = BackupName.parse(target.stem()).orElseThrow();
+        return name.hasRevision()
+                ? target
+                : target.withStem(name.withRevision(revision).baseName());
+    }
+
+    private static long findLatestRevision(StreamingRevisionScanner scanner, BackupTarget target) throws IOException {
+        try {
+            return scanner.findLatestRevision(Path.of(target.name()));
         } catch (InvalidSnapshotException e) {
             throw new IOException("the member did not send a valid snapshot: " + e.getMessage(), e);
         }
@@ -138,7 +150,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
         try (var store = stores.open(target.store())) {
             var stored = writeBackupPart(store, target, ".tar", plain -> {
                 plain.write(tar);
-                return new PlaintextDigest(tar.length, StreamDigest.of(tar).sha256());
+                return new WrittenData(tar.length, StreamDigest.of(tar).sha256(), target);
             });
             var content = new BackupManifest.Files(source.host(), action.profile(), files.computeChecksumsByPath());
             return formatSummary(writeManifest(store, target, stored, content, source.run()));
@@ -240,12 +252,12 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
 
     /** The source of a backup part's data, which writes the bytes and reports their size and hash. */
     private interface BackupDataSource {
-        PlaintextDigest writeTo(OutputStream plain)
+        WrittenData writeTo(OutputStream plain)
                 throws IOException, NodeUnreachableException, MemberUnreachableException;
     }
 
-    /** The size in bytes and the SHA-256 of the data before compression and encryption. */
-    private record PlaintextDigest(long size, String sha256) {}
+    /** The size in bytes and the SHA-256 of the data before compression and encryption, and its final name. */
+    private record WrittenData(long size, String sha256, BackupTarget target) {}
 
     /**
      * Compresses, encrypts and uploads one backup part, and then reads it back for verification.
@@ -255,13 +267,18 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
     private static StoredObjectInfo writeBackupPart(
             BackupStore store, BackupTarget target, String extension, BackupDataSource content)
             throws IOException, NodeUnreachableException, MemberUnreachableException {
-        var name = target.name() + extension + ".zst" + (target.recipients().isEmpty() ? "" : ".age");
-        PlaintextDigest plain;
+        var extensions = extension + ".zst" + (target.recipients().isEmpty() ? "" : ".age");
+        var name = target.name() + extensions;
+        WrittenData plain;
         var uploaded = new StreamDigest();
         try (var upload = store.create(name)) {
             var stored = new BufferedOutputStream(uploaded.wrapStream(upload.outputStream()), BUFFER_SIZE);
             try (var encoder = EncodingStreams.open(stored, AgeRecipients.of(target.recipients()))) {
                 plain = content.writeTo(encoder);
+            }
+            var finalName = plain.target().name() + extensions;
+            if (upload.tryRename(finalName)) {
+                name = finalName;
             }
             upload.publish();
         }

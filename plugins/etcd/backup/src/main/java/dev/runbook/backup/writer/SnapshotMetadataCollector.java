@@ -8,8 +8,6 @@ import dev.runbook.controlplane.action.execution.BackupWriter;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberComparison;
 import dev.runbook.controlplane.client.MemberUnreachableException;
-import dev.runbook.etcd.bbolt.BboltFile;
-import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.copies.DataFingerprint;
 import java.io.InterruptedIOException;
 import java.util.List;
@@ -27,35 +25,31 @@ final class SnapshotMetadataCollector implements AutoCloseable {
     private final FutureTask<BackupManifest.Snapshot> task;
     private final Thread thread;
     private volatile boolean closed;
+    private volatile long snapshotRevision;
 
-    SnapshotMetadataCollector(
-            BackupWriter.SnapshotStreamSource source,
-            Optional<BackupContinuity> earlier,
-            BboltFile.ReadOperation<Long> revision)
+    SnapshotMetadataCollector(BackupWriter.SnapshotStreamSource source, Optional<BackupContinuity> earlier)
             throws NodeUnreachableException, MemberUnreachableException {
         try (var member = source.openMember()) {
             var status = member.readStatus();
             var members = member.listMembers();
-            this.task = new FutureTask<>(() -> collectMetadata(source, earlier, status, members, revision.read()));
+            this.task = new FutureTask<>(() -> collectMetadata(source, earlier, status, members, snapshotRevision));
         }
         this.thread = Thread.ofVirtual().name("facts").unstarted(task);
     }
 
-    void start() {
+    void start(long revision) {
+        snapshotRevision = revision;
         thread.start();
     }
 
     /** Waits for the snapshot metadata. The wait is bounded because every request to the member has a deadline. */
-    BackupManifest.Snapshot awaitResult() throws InvalidSnapshotException, InterruptedIOException {
+    BackupManifest.Snapshot awaitResult() throws InterruptedIOException {
         try {
             return task.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof InvalidSnapshotException failure) {
-                throw failure;
-            }
             throw new IllegalStateException(e.getCause());
         }
     }

@@ -67,6 +67,31 @@ class BackupContinuityTest {
         return started.getLast().awaitReady();
     }
 
+    @Test
+    void namesBackupAfterRevisionOfItsFile() throws Exception {
+        var member = startEmpty();
+        var selector = new BackupEndpointSelector(new JetcdMemberDialer(), Optional.empty());
+        var chosen = selector.selectMemberForBackup(
+                List.of(new EtcdConnectionConfig("127.0.0.1", member.clientPort, Optional.empty())));
+        var planned = BackupName.generateForNewBackup(store.url(), time);
+        var target = new BackupTarget(store.url(), planned.baseName(), "db", List.of(), Optional.empty());
+        put(member, "abc", "written after the plan");
+
+        var manifest = new DefaultBackupWriter(_ -> store, Clock.systemUTC(), "test", "0")
+                .writeSnapshot(
+                        target, new EtcdEndpointSnapshotSource(selector, chosen, Duration.ofMinutes(5), (_, _) -> {}));
+
+        assertThat(manifest.stored().object()).endsWith("Z-r4.db.zst");
+        for (var location :
+                List.of(target.location(), target.withStem(manifest.backup()).location())) {
+            var found = BackupFinder.findBackup(
+                            store, BackupLocation.parse(location).choice(), Optional.empty(), Instant.now())
+                    .backup();
+            assertThat(found.name()).isEqualTo(planned.withRevision(4));
+            assertThat(found.findProblem()).isEmpty();
+        }
+    }
+
     private static void put(LocalEtcd member, String keys, String value) throws Exception {
         for (int index = 0; index < keys.length(); index++) {
             member.etcdctl("put", "/" + keys.charAt(index), value);
@@ -78,7 +103,7 @@ class BackupContinuityTest {
         var selector = new BackupEndpointSelector(new JetcdMemberDialer(), Optional.empty());
         var chosen = selector.selectMemberForBackup(
                 List.of(new EtcdConnectionConfig("127.0.0.1", member.clientPort, Optional.empty())));
-        var name = new BackupName("prod", time, chosen.revision()).baseName();
+        var name = BackupName.generateForNewBackup("/prod", time).baseName();
         return new DefaultBackupWriter(_ -> store, Clock.systemUTC(), "test", "0")
                 .writeSnapshot(
                         new BackupTarget(store.url(), name, "db", List.of(), Optional.empty()),

@@ -9,7 +9,8 @@ import java.util.Optional;
  *
  * @param store the cluster's location in the store, such as {@code s3://bucket/prod}, {@code sftp://host/backups/prod}
  *     or an absolute path on the controller
- * @param stem the backup name that all parts share, such as {@code prod-20261218T145500Z-r12345}
+ * @param stem the backup name that all parts share, such as {@code prod-20261218T145500Z-rX}. The revision
+ *     replaces the X in the name of the snapshot once the snapshot has been written.
  * @param part either {@code db} or the name of the host whose files the part holds
  * @param recipients the age public keys to encrypt for, or an empty list for no encryption
  * @param signingKey the private SSH key that signs the manifest
@@ -37,6 +38,10 @@ public record BackupTarget(
 
     public BackupTarget withParts(List<String> allParts) {
         return new BackupTarget(store, stem, part, recipients, signingKey, allParts);
+    }
+
+    public BackupTarget withStem(String otherStem) {
+        return new BackupTarget(store, otherStem, part, recipients, signingKey, parts);
     }
 
     public boolean isInSameBackupAs(BackupTarget other) {

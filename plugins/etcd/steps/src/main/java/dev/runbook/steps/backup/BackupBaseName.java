@@ -19,11 +19,8 @@ final class BackupBaseName {
      * @param explicitName the name that the runbook specifies for the step, if any
      */
     static String computeBaseName(ControlPlaneContext context, String store, Optional<String> explicitName) {
-        return explicitName.orElseGet(() -> BackupName.generateForNewBackup(
-                        store,
-                        context.run().planned(),
-                        context.cluster().highestRevision().orElse(0))
-                .baseName());
+        return explicitName.orElseGet(() ->
+                BackupName.generateForNewBackup(store, context.run().planned()).baseName());
     }
 
     static void validateStoreAndName(String store, Optional<String> explicitName) {

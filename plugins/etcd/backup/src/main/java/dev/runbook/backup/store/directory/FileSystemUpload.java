@@ -18,7 +18,7 @@ import java.util.UUID;
 
 /** An upload to a local directory. The data is written to a hidden file until the upload is complete. */
 final class FileSystemUpload implements ObjectUpload {
-    private final Path file;
+    private Path file;
     private final Path partialFile;
     private final FileChannel channel;
 
@@ -49,6 +49,12 @@ final class FileSystemUpload implements ObjectUpload {
                 }
             }
         };
+    }
+
+    @Override
+    public boolean tryRename(String fileName) {
+        file = file.resolveSibling(fileName);
+        return true;
     }
 
     @Override

@@ -68,6 +68,11 @@ final class S3Upload implements ObjectUpload {
     }
 
     @Override
+    public boolean tryRename(String fileName) {
+        return false;
+    }
+
+    @Override
     public void publish() throws BackupStoreException {
         bucket.requireObjectAbsent(name);
         try {

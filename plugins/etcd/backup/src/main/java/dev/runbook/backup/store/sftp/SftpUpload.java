@@ -30,7 +30,7 @@ final class SftpUpload implements ObjectUpload {
 
     private final SftpConnection connection;
     private final String objectUrl;
-    private final String path;
+    private String path;
     private final String partialPath;
     private final SftpFile file;
     private final OutputStream bytes;
@@ -82,6 +82,12 @@ final class SftpUpload implements ObjectUpload {
         public void flush() throws IOException {
             requests.flush();
         }
+    }
+
+    @Override
+    public boolean tryRename(String fileName) {
+        path = path.substring(0, path.lastIndexOf('/') + 1) + fileName;
+        return true;
     }
 
     @Override
