@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum DebianSuite {
     BOOKWORM("3.4.23"),
     TRIXIE("3.5.16"),
-    /** The upcoming Debian release, whose package versions may still change. */
+    /** Debian testing, whose package versions can change. Only tests with the tag {@code thorough} may use it. */
     FORKY("3.5.30");
 
     private final String etcdVersion;

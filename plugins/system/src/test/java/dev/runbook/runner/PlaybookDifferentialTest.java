@@ -418,9 +418,7 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 "LC_ALL=C.UTF-8",
                 "ANSIBLE_HOME=" + directory.resolve("ansible"),
                 "ANSIBLE_PIPELINING=1",
-                binary.isEmpty()
-                        ? run("../../fleet/ansible", "trixie").lines().toList().getLast()
-                        : binary,
+                binary.isEmpty() ? run("../../fleet/ansible").lines().toList().getLast() : binary,
                 "--inventory=" + directory.resolve("inventory.yml"),
                 "--extra-vars=ansible_python_interpreter={{ansible_playbook_python}}",
                 Files.writeString(directory.resolve("playbook.yml"), playbook).toString()));

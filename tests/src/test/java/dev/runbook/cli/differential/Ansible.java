@@ -32,7 +32,7 @@ final class Ansible {
         var selected = System.getProperty("differential.ansible");
         return selected != null
                 ? selected
-                : Site.run(CliRunner.home().resolve("fleet/ansible").toString(), "trixie")
+                : Site.run(CliRunner.home().resolve("fleet/ansible").toString())
                         .lines()
                         .toList()
                         .getLast();

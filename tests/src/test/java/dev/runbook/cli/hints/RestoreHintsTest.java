@@ -57,8 +57,8 @@ class RestoreHintsTest extends ClusterHintsTestBase {
     void clearsAlarms() throws IOException {
         startCluster(DebianSuite.TRIXIE, 1);
         raiseAlarm("NOSPACE", "etcd1");
-        var upgrade = "runbook plan upgrade-etcd -i INVENTORY -e version=" + DebianSuite.FORKY.etcdVersion()
-                + " -e binaries=" + EtcdTestBinaries.extract(DebianSuite.FORKY, directory);
+        var upgrade = "runbook plan upgrade-etcd -i INVENTORY -e version=" + EtcdTestBinaries.NEXT_PATCH_VERSION
+                + " -e binaries=" + EtcdTestBinaries.extractAsNextPatchVersion(directory);
         shell.run(BACKUP);
         shell.follow(shell.runRejected(upgrade, "alarm"), "apply make-room");
         shell.run(upgrade);

@@ -117,16 +117,13 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     @Order(1)
     @Completes({"backup", "upgrade-etcd", "restore-before-upgrade"})
     void undoesMinorUpgradeWithSnapshot() throws IOException {
-        assertThat(readVersion(DebianSuite.FORKY))
-                .as("the etcd version in Debian testing. This test upgrades from 3.4, and cannot skip to 3.6")
-                .startsWith("3.5.");
         long kept = ledger.awaitWrite();
         var snapshot = backUp("before-upgrade.db");
         long firstLost = ledger.awaitWrite();
 
-        var upgraded = changeVersion("upgrade-etcd", DebianSuite.FORKY);
+        var upgraded = changeVersion("upgrade-etcd", DebianSuite.TRIXIE);
         assertThat(upgraded.stdout())
-                .contains("runs etcd " + readVersion(DebianSuite.FORKY) + " with cluster version 3.5");
+                .contains("runs etcd " + DebianSuite.TRIXIE.etcdVersion() + " with cluster version 3.5");
         checkCluster();
 
         long lastLost = ledger.awaitWrite();
@@ -134,7 +131,7 @@ class SystemdLifeTest implements CompletionCheck.Subject {
         run(last, "cd /var/lib/etcd/default; mkdir lost+found; touch notes.txt");
         apply("restore-before-upgrade", "snapshot=" + snapshot, "version=3.4.23", "retained_by=" + upgraded.runId());
         ledger.acceptRestore(fleet, kept, firstLost, lastLost);
-        assertRuns(DebianSuite.BOOKWORM);
+        assertRuns(DebianSuite.BOOKWORM.etcdVersion());
     }
 
     /** A downgrade by a minor version needs etcd 3.6, which Debian does not have. */
@@ -142,7 +139,11 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     @Order(2)
     @Completes({"upgrade-etcd", "downgrade-etcd"})
     void upgradesAndReturnsToEarlierPatchVersion() throws IOException {
-        changeVersion("upgrade-etcd", DebianSuite.FORKY);
+        apply(
+                "upgrade-etcd",
+                "version=" + EtcdTestBinaries.NEXT_PATCH_VERSION,
+                "binaries=" + EtcdTestBinaries.extractAsNextPatchVersion(directory));
+        assertRuns(EtcdTestBinaries.NEXT_PATCH_VERSION);
         checkCluster();
         changeVersion("downgrade-etcd", DebianSuite.TRIXIE);
     }
@@ -407,8 +408,8 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     }
 
     private CliResult changeVersion(String runbook, DebianSuite target) throws IOException {
-        var result = apply(runbook, "version=" + readVersion(target), "binaries=" + extractBinaries(target));
-        assertRuns(target);
+        var result = apply(runbook, "version=" + target.etcdVersion(), "binaries=" + extractBinaries(target));
+        assertRuns(target.etcdVersion());
         return result;
     }
 
@@ -417,16 +418,7 @@ class SystemdLifeTest implements CompletionCheck.Subject {
         return Files.exists(binaries) ? binaries : EtcdTestBinaries.extract(suite, directory);
     }
 
-    /** Returns the output of {@code etcd --version}, because Debian testing may update its etcd package at any time. */
-    private String readVersion(DebianSuite suite) throws IOException {
-        var process = new ProcessBuilder(extractBinaries(suite).resolve("etcd").toString(), "--version").start();
-        try (var output = process.inputReader()) {
-            return output.lines().findFirst().orElseThrow().replace("etcd Version: ", "");
-        }
-    }
-
-    private void assertRuns(DebianSuite suite) throws IOException {
-        var version = readVersion(suite);
+    private void assertRuns(String version) {
         assertThat(runOnAll(PKI + ETCDCTL + " endpoint status").values())
                 .allSatisfy(status -> assertThat(status).contains(", " + version + ","));
     }

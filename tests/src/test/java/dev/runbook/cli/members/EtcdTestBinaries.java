@@ -1,5 +1,6 @@
 package dev.runbook.cli.members;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.ControlPlane;
@@ -8,10 +9,13 @@ import dev.runbook.fleet.TestClusterImages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** Test helpers for the etcd binaries on the controller and on the hosts of a test cluster. */
 public final class EtcdTestBinaries {
+    public static final String NEXT_PATCH_VERSION = "3.5.17";
+
     private EtcdTestBinaries() {}
 
     /** Copies the binaries of an etcd version into a new directory, laid out as in the release archive. */
@@ -30,6 +34,21 @@ public final class EtcdTestBinaries {
                 .redirectOutput(log.toFile())
                 .start();
         assertThat(copied.onExit().join().exitValue()).as(Files.readString(log)).isZero();
+        return binaries;
+    }
+
+    /**
+     * Copies the binaries of etcd 3.5.16, and changes the version that they report to {@link #NEXT_PATCH_VERSION}. Only
+     * Debian testing has a second patch version of 3.5, and it can move to another minor version on any day.
+     */
+    public static Path extractAsNextPatchVersion(Path directory) throws IOException {
+        var binaries = extract(DebianSuite.TRIXIE, Files.createDirectory(directory.resolve("relabelled")));
+        for (var name : List.of("etcd", "etcdctl", "etcdutl")) {
+            var binary = binaries.resolve(name);
+            var content = Files.readString(binary, ISO_8859_1);
+            Files.writeString(
+                    binary, content.replace(DebianSuite.TRIXIE.etcdVersion(), NEXT_PATCH_VERSION), ISO_8859_1);
+        }
         return binaries;
     }
 
