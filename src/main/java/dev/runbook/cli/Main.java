@@ -1,6 +1,8 @@
 package dev.runbook.cli;
 
 import com.google.common.base.Throwables;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.cli.apply.ApplyCommand;
 import dev.runbook.cli.apply.PlanCommand;
 import dev.runbook.cli.authoring.ListStepTypesCommand;
@@ -18,8 +20,8 @@ import dev.runbook.cli.history.UndeleteCommand;
 import dev.runbook.cli.inventory.FactsCommand;
 import dev.runbook.cli.manual.CompletionCommand;
 import dev.runbook.cli.manual.ManPageCommand;
+import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.Mixins;
-import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.prove.SimulateFailuresCommand;
 import dev.runbook.cli.runs.ResumeCommand;
 import dev.runbook.cli.runs.RevertCommand;
@@ -34,7 +36,6 @@ import dev.runbook.cli.terminal.ExternalPlugins;
 import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.ProgramVersion;
 import dev.runbook.cli.terminal.StateDirectory;
-import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.TerminalLossGuard;
 import dev.runbook.cli.usage.CommandHelp;
 import dev.runbook.cli.usage.CommandLineCorrector;
@@ -48,6 +49,7 @@ import dev.runbook.runner.DecryptedFileCleaner;
 import dev.runbook.runner.PluginLoader;
 import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.text.ControlCharacterEscaper;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,6 +147,7 @@ public final class Main implements Runnable {
             if (args.length > 0 && COMMANDS_THAT_EXECUTE_RUNS.contains(args[0])) {
                 TerminalLossGuard.install();
             }
+            installInvocationWithPluginsOnly();
             ExternalPlugins.install();
             return args;
         } catch (UsageException e) {
@@ -217,9 +220,14 @@ public final class Main implements Runnable {
             if (CommandLine.printHelpIfRequested(parsed)) {
                 return ExitCode.DONE.number();
             }
-            return DiscoveredInventories.replaceHosts(last.getCommandSpec())
-                    .map(ExitCode::number)
-                    .orElseGet(() -> new CommandLine.RunLast().execute(parsed));
+            installInvocation(last.getCommandSpec());
+            var discoveryFailure = DiscoveredInventories.replaceHosts(last.getCommandSpec());
+            if (discoveryFailure.isPresent()) {
+                return discoveryFailure.get().number();
+            }
+            // From here on, hints name the inventories that the discovery has saved.
+            installInvocation(last.getCommandSpec());
+            return new CommandLine.RunLast().execute(parsed);
         } catch (CommandLine.PicocliException e) {
             throw e;
         } catch (UsageException | RuntimeException e) {
@@ -231,6 +239,23 @@ public final class Main implements Runnable {
         }
     }
 
+    /** Makes suggested commands repeat the plugins, the inventories and the connection options of a parsed command. */
+    private static void installInvocation(CommandSpec command) {
+        var option = command.findOption("--inventory");
+        List<Path> inventories = option == null ? List.of() : option.getValue();
+        var connectionArguments = Mixins.find(command, ConnectionOptions.class)
+                .map(ConnectionOptions::toArguments)
+                .orElse(List.of());
+        Invocation.install(new Invocation(
+                ExternalPlugins.listNamedJars(),
+                inventories.stream().map(Path::toString).toList(),
+                connectionArguments));
+    }
+
+    private static void installInvocationWithPluginsOnly() {
+        Invocation.install(new Invocation(ExternalPlugins.listNamedJars(), List.of(), List.of()));
+    }
+
     /** Prints the reason why a command was rejected as a JSON Lines event, if {@code --json} was passed. */
     private static void emitRejectionEvent(String[] args, String reason, ExitCode code) {
         if (List.of(args).contains("--json")) {
@@ -239,15 +264,11 @@ public final class Main implements Runnable {
         }
     }
 
-    private static String formatError(String message) {
-        return formatCompletedError(ExternalPlugins.addOptionsToSuggestedCommands(message));
-    }
-
     /**
      * Formats an error message, indenting continuation lines. Control characters are escaped, because the message can
      * contain untrusted names from a backup.
      */
-    private static String formatCompletedError(String message) {
+    private static String formatError(String message) {
         return "runbook: "
                 + ControlCharacterEscaper.escapeLines(message, OutputStyle.PLAIN)
                         .replaceAll("\n(?! |hint: )", "\n  ");
@@ -255,6 +276,8 @@ public final class Main implements Runnable {
 
     private static int handleUsageError(CommandLine.ParameterException exception, String[] args) {
         var err = exception.getCommandLine().getErr();
+        // A corrected command already has the options that the user typed.
+        installInvocationWithPluginsOnly();
         var correction = new CommandLineCorrector(buildCommandLine().getCommandSpec()).suggestCorrection(List.of(args));
         var reason = correction.orElseGet(() -> UsageErrorFormatter.describeParseError(exception));
         emitRejectionEvent(args, reason.replaceAll("\n(?=hint)", "; ").replaceAll("\n *", " "), ExitCode.BAD_INPUT);
@@ -269,12 +292,9 @@ public final class Main implements Runnable {
             Exception exception, CommandLine commandLine, boolean debug, String[] args) {
         var refusal = CommandError.of(exception);
         if (refusal.isPresent()) {
-            var output = Mixins.find(commandLine.getCommandSpec(), OutputOptions.class)
-                    .orElseGet(OutputOptions::new);
-            var text = Terminal.forCurrentProcess(output)
-                    .completeSuggestedCommands(refusal.get().text());
+            var text = refusal.get().text();
             emitRejectionEvent(args, text, refusal.get().code());
-            commandLine.getErr().println(formatCompletedError(text));
+            commandLine.getErr().println(formatError(text));
             return refusal.get().code().number();
         }
         var code = HostChangeTracker.mayHaveChangedHosts() ? ExitCode.STUCK : ExitCode.INTERNAL;
@@ -286,7 +306,8 @@ public final class Main implements Runnable {
                         + (plugin.isPresent() ? Throwables.getRootCause(exception) : exception)));
         err.println(
                 code == ExitCode.STUCK
-                        ? "A run may still be in progress. Run `runbook runs` to check its state."
+                        ? "A run may still be in progress. Run "
+                                + SuggestedCommand.of("runs").inBackticks() + " to check its state."
                         : "Nothing was changed on any host.");
         err.println("Please report this bug" + (plugin.isPresent() ? " to the author of the plugin" : "")
                 + ". Include the version (`runbook --version`), the command line without secrets,"

@@ -1,5 +1,6 @@
 package dev.runbook.demo;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.demo.ContainerDemo;
@@ -92,7 +93,10 @@ public final class TestClusterDemo implements ContainerDemo {
             terminal.println(terminal.style().red("The accident was not undone."));
             return ExitCode.STUCK;
         }
-        printHeading(terminal, "2. Take a backup", ": runbook apply backup -i INVENTORY -e to=snapshot.db");
+        printHeading(
+                terminal,
+                "2. Take a backup",
+                ": " + SuggestedCommand.apply("backup").withInputs("to=snapshot.db"));
         var backup = run.apply(
                 DemoCommand.buildRequest(
                         ShippedFileLocator.installationDirectory(), "backup.yml", inventories, "to=" + snapshot),
@@ -114,8 +118,10 @@ public final class TestClusterDemo implements ContainerDemo {
         printHeading(
                 terminal,
                 until.isEmpty() ? "4. Restore the backup" : "4. Restore the moment before the deletion",
-                ": runbook apply restore -i INVENTORY -e snapshot=snapshot.db"
-                        + (until.isEmpty() ? "" : " -e until=" + until));
+                ": "
+                        + SuggestedCommand.apply("restore")
+                                .withInputs("snapshot=snapshot.db")
+                                .withInputs(until.isEmpty() ? List.of() : List.of("until=" + until)));
         try (var scratch = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
             var restore = run.apply(
                     DemoCommand.buildRequest(
@@ -156,7 +162,8 @@ public final class TestClusterDemo implements ContainerDemo {
         terminal.println("");
         var range =
                 showHistory(terminal, List.of(fleet.inventory()), connections).formatRange();
-        terminal.println("$ runbook history undo " + range + " -i INVENTORY --yes");
+        terminal.println("$ "
+                + SuggestedCommand.of("history", "undo", range).withInventory().with("--yes"));
         var arguments = new ArrayList<>(List.of(range, "-i", fleet.inventory().toString(), "--yes"));
         arguments.addAll(connections.toArguments());
         boolean isUndone = new CommandLine(new UndoChangeCommand()).execute(arguments.toArray(String[]::new)) == 0
@@ -168,13 +175,12 @@ public final class TestClusterDemo implements ContainerDemo {
     /** Prints the history, and returns the change that it marks. */
     private static ChangeGroup showHistory(Terminal terminal, List<Path> inventories, ConnectionOptions connections)
             throws UsageException, IOException {
-        terminal.println("$ runbook history -i INVENTORY --last 2");
+        terminal.println("$ " + SuggestedCommand.of("history").withInventory().with("--last", "2"));
         try (var session =
                 ClusterSession.open(terminal, inventories, connections).orElseThrow()) {
             var history = new ClusterLogs(session.fleet(), session.facts()).readHistory();
             var summary = ChangeSummarizer.read(history, "", false, Optional.empty(), Long.MAX_VALUE, Long.MAX_VALUE);
-            var marked = new HistoryPrinter(
-                            terminal, history, Optional.empty(), List.of("-i", "INVENTORY"), Optional.of(List.of()))
+            var marked = new HistoryPrinter(terminal, history, Optional.empty(), List.of(), Optional.of(List.of()))
                     .print(summary, 2, true);
             terminal.println("");
             return marked.orElseThrow();

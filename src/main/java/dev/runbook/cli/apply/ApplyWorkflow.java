@@ -4,6 +4,8 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.cli.apply.PlanningProgressPrinter.ProbePolicy;
 import dev.runbook.cli.inventory.CliHostConnector;
@@ -108,7 +110,7 @@ public final class ApplyWorkflow {
             throws UsageException, IOException {
         JournalFile.warmUpSerializers();
         var engine = new Engine(store, connectors.apply(connections), clock);
-        var operator = new TerminalOperator(engine, connections, settings);
+        var operator = new TerminalOperator(engine, settings);
         var listener =
                 new PlanningProgressPrinter(reporting, clock, settings.yes() ? ProbePolicy.CONFIRMED : ProbePolicy.ASK);
         new RunSequence(engine, store, clock, settings.strict(), listener, operator)
@@ -118,13 +120,11 @@ public final class ApplyWorkflow {
 
     private final class TerminalOperator implements RunSequence.Operator {
         private final Engine engine;
-        private final ConnectionOptions connections;
         private final ApplySettings settings;
         private ExitCode lastExitCode = ExitCode.BAD_INPUT;
 
-        TerminalOperator(Engine engine, ConnectionOptions connections, ApplySettings settings) {
+        TerminalOperator(Engine engine, ApplySettings settings) {
             this.engine = engine;
-            this.connections = connections;
             this.settings = settings;
         }
 
@@ -158,7 +158,7 @@ public final class ApplyWorkflow {
 
         @Override
         public void advise(FailedLogReplay failure) {
-            failure.formatAdvice(connections.toArguments()).forEach(terminal::printNote);
+            failure.advice().forEach(terminal::printNote);
         }
     }
 
@@ -179,10 +179,11 @@ public final class ApplyWorkflow {
                 RunIdentityGenerator.isSimulatedRunId(saved.plan().run().id());
         if (connections.simulate() && !simulated) {
             throw new UsageException(
-                    "this plan was created for real hosts and cannot be simulated; create a new plan with `runbook"
-                            + " plan --simulate`");
+                    "this plan was created for real hosts and cannot be simulated; create a new plan with "
+                            + SuggestedCommand.of("plan", "--simulate").inBackticks());
         }
         var engine = new Engine(store, connectors.apply(connections.simulate(simulated)), clock);
+        Invocation.installDefaultInventories(saved.call().inventories());
         var request = RunbookTargetOptions.buildInventoryRequest(
                 inventories.isEmpty()
                         ? saved.call().inventories().stream().map(Path::of).toList()
@@ -193,7 +194,7 @@ public final class ApplyWorkflow {
                         .attachPasswordProviders(
                                 request.withValues(RunbookTargetOptions.toInputArguments(secretValues))),
                 planning);
-        var operator = new TerminalOperator(engine, connections, settings);
+        var operator = new TerminalOperator(engine, settings);
         if (!operator.confirmAndApply(planned)) {
             FailedLogReplay.find(planned, store).ifPresent(operator::advise);
         }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.apply;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.apply.PlanningProgressPrinter.ProbePolicy;
@@ -191,15 +192,17 @@ public final class PlanCommand implements Callable<Integer> {
         var name = source.input().name();
         var condition = source.input().fromIf();
         if (file != null && condition.isPresent()) {
-            throw new UsageException("cannot save a plan with the input \"" + condition.get()
-                    + "\"; run `runbook apply " + source.request().runbook()
-                    + " -i INVENTORY -e to=FILE` with the same " + name + " and " + condition.get()
+            throw new UsageException("cannot save a plan with the input \"" + condition.get() + "\"; run "
+                    + SuggestedCommand.apply(source.request().runbook().toString())
+                            .withInputs("to=FILE")
+                            .inBackticks() + " with the same " + name + " and " + condition.get()
                     + ", then repeat this command with -e " + name + "=FILE and without " + condition.get());
         }
         if (file != null) {
-            throw new UsageException("cannot save a plan without the input \"" + name + "\"; run `runbook apply "
-                    + source.request().runbook() + " -i INVENTORY -e to=FILE`, then repeat this command with -e " + name
-                    + "=FILE");
+            throw new UsageException("cannot save a plan without the input \"" + name + "\"; run "
+                    + SuggestedCommand.apply(source.request().runbook().toString())
+                            .withInputs("to=FILE")
+                            .inBackticks() + ", then repeat this command with -e " + name + "=FILE");
         }
         var code = planRunbook(
                 reporting,
@@ -223,13 +226,14 @@ public final class PlanCommand implements Callable<Integer> {
         AtomicFile.writePrivate(file, SavedPlanFile.write(Catalog.installed(), saved));
         terminal.emitJson(new CliJsonOutput.FileWritten(file.toString(), JsonOutputEnums.FileKind.PLAN));
         terminal.println("Saved the plan to " + file + ". Keep it private, because it includes file contents.");
-        terminal.println("  next: runbook apply " + file + (hasSecrets ? describeSecretOptions(saved) : ""));
-    }
-
-    private static String describeSecretOptions(SavedPlan saved) {
-        return RunSecrets.areSecretInputsUsedBy(saved)
-                ? " -e @FILE   with the secret inputs"
-                : RunSecrets.areSecretsUsedBy(saved) ? "   with the same vault password or key" : "";
+        var apply = SuggestedCommand.of("apply", file.toString());
+        if (hasSecrets && RunSecrets.areSecretInputsUsedBy(saved)) {
+            terminal.println("  next: " + apply.withInputs("@FILE") + "   with the secret inputs");
+        } else if (hasSecrets && RunSecrets.areSecretsUsedBy(saved)) {
+            terminal.println("  next: " + apply + "   with the same vault password or key");
+        } else {
+            terminal.println("  next: " + apply);
+        }
     }
 
     @Command(name = "show", description = "Shows a saved plan without connecting to any host.")

@@ -1,6 +1,7 @@
 package dev.runbook.cli.apply;
 
 import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.snapshot.SnapshotDiffPrinter;
 import dev.runbook.cli.terminal.ProgressTicker;
 import dev.runbook.cli.terminal.Terminal;
@@ -15,7 +16,6 @@ import dev.runbook.etcd.postrestore.RestoreSideEffectFinder;
 import dev.runbook.etcd.snapshot.KeyspaceView;
 import dev.runbook.runner.PlanResult;
 import dev.runbook.transport.NodeSet;
-import dev.runbook.transport.shell.script.ShellQuoter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -157,10 +157,16 @@ final class RestoreImpactPreview {
                     lines.addAll(others);
                     lines.addAll(SnapshotDiffPrinter.renderSideEffects(consequences));
                     lines.add("The snapshot was compared with the member on " + host + " at revision " + revision
-                            + ". To list the objects, run `runbook snapshot diff "
-                            + ShellQuoter.quote(
-                                    CachingSnapshotReader.of(ready.files()).describeOrigin(snapshot))
-                            + " --live -i INVENTORY`.");
+                            + ". To list the objects, run "
+                            + SuggestedCommand.of(
+                                            "snapshot",
+                                            "diff",
+                                            CachingSnapshotReader.of(ready.files())
+                                                    .describeOrigin(snapshot),
+                                            "--live")
+                                    .withInventory()
+                                    .inBackticks()
+                            + ".");
                 }
                 case SnapshotClusterComparator.ComparisonResult.ClusterUnreachableResult none ->
                     lines.add("No etcd member is reachable, so the effect of a restore on current objects is unknown.");

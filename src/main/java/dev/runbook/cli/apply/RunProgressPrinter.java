@@ -3,6 +3,8 @@ package dev.runbook.cli.apply;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.LiveProgressDisplay;
@@ -170,7 +172,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     private void trackEvent(RunEvent event) {
         outage.processEvent(event);
         if (event instanceof RunEvent.RunBegan began) {
-            terminal.setDefaultInventories(began.call().inventories());
+            Invocation.installDefaultInventories(began.call().inventories());
         }
         if (event instanceof RunEvent.RunPlanned planned) {
             predicted = predicted.or(() -> EstimatedApiDowntime.of(planned.plan()));
@@ -198,8 +200,8 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         var lockedHosts = result.lockedHosts();
         if (superseded) {
             warnAboutUnreleasedLocks(lockedHosts);
-            terminal.println("Done. To rejoin each host to the cluster, try `runbook apply rejoin -i INVENTORY -e"
-                    + " member=HOST`.");
+            terminal.println("Done. To rejoin each host to the cluster, try "
+                    + SuggestedCommand.apply("rejoin").withInputs("member=HOST").inBackticks() + ".");
             return ExitCode.DONE;
         }
         var next = new FollowUpCommandSuggester(run, events());
@@ -218,9 +220,11 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     private void warnAboutUnreleasedLocks(List<String> lockedHosts) {
         if (!lockedHosts.isEmpty()) {
             terminal.printNote("The lock on " + String.join(", ", lockedHosts)
-                    + " could not be released and may still be held. If the lock blocks a later run, use `runbook"
-                    + " unlock "
-                    + String.join(" ", lockedHosts) + " -i INVENTORY`.");
+                    + " could not be released and may still be held. If the lock blocks a later run, use "
+                    + SuggestedCommand.of("unlock")
+                            .with(lockedHosts)
+                            .withInventory()
+                            .inBackticks() + ".");
         }
     }
 
@@ -271,7 +275,8 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     public void showRevertCommand(RunResult result, Catalog catalog) throws UsageException {
         if (result.outcome() instanceof RunOutcome.SuccessOutcome
                 && PreviousRun.of(result.run(), events()).canRevertFromRecords(catalog)) {
-            terminal.println("To take these changes back, run `runbook revert " + result.run() + "`.");
+            terminal.println("To take these changes back, run "
+                    + SuggestedCommand.of("revert", result.run()).inBackticks() + ".");
         }
     }
 
@@ -288,9 +293,9 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
      * Prints follow-up commands for hosts that were down, including the rollback of runs interrupted on those hosts.
      */
     void showFollowUpSteps(List<String> remedies, List<String> superseded) {
-        superseded.forEach(run -> terminal.println("  next: run " + run
-                + " was interrupted on a host that is down. When the host is back up, run `runbook rollback " + run
-                + "`"));
+        superseded.forEach(run -> terminal.println(
+                "  next: run " + run + " was interrupted on a host that is down. When the host is back up, run "
+                        + SuggestedCommand.of("rollback", run).inBackticks()));
         remedies.forEach(next -> terminal.println("  next: " + next));
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.cli.authoring;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepType;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
@@ -34,8 +35,8 @@ public final class ListStepTypesCommand implements Callable<Integer> {
         }
         var stepType = Catalog.installed()
                 .find(type)
-                .orElseThrow(() -> new UsageException(
-                        "unknown step type \"" + type + "\"; run `runbook steps` to list the step types"));
+                .orElseThrow(() -> new UsageException("unknown step type \"" + type + "\"; run "
+                        + SuggestedCommand.of("steps").inBackticks() + " to list the step types"));
         terminal.emitJson(JsonOutputMapper.of(stepType));
         terminal.printText(StepDocGenerator.render(stepType));
         return ExitCode.DONE.number();

@@ -1,5 +1,6 @@
 package dev.runbook.cli.catalog;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
@@ -41,7 +42,8 @@ public final class ListRunbooksCommand implements Callable<Integer> {
                     .forEach(entry -> lines.add(("  %-" + width + "s  %s").formatted(entry.name(), entry.useWhen())));
             lines.add("");
         }
-        lines.add("If you do not know what is wrong, run `runbook doctor -i INVENTORY`.");
+        lines.add("If you do not know what is wrong, run "
+                + SuggestedCommand.of("doctor").withInventory().inBackticks() + ".");
         lines.add("Run `runbook show NAME` to see the inputs of a runbook and an example.");
         lines.add("To recover deleted Kubernetes objects without a restore, use `runbook undelete`.");
         return lines;

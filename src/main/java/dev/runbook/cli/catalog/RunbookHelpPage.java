@@ -2,7 +2,7 @@ package dev.runbook.cli.catalog;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.language.InputDeclaration;
@@ -77,12 +77,12 @@ record RunbookHelpPage(
         if (comment.examples().stream().anyMatch(line -> line.startsWith("runbook "))) {
             return comment.examples();
         }
-        return List.of("runbook apply " + CommandText.formatCommandLine(List.of(argument)) + " -i INVENTORY"
-                + outline.inputs().stream()
-                        .filter(InputDeclaration::mustBeProvided)
-                        .map(input -> " -e " + input.formatPlaceholder())
-                        .distinct()
-                        .collect(joining()));
+        var inputs = outline.inputs().stream()
+                .filter(InputDeclaration::mustBeProvided)
+                .map(InputDeclaration::formatPlaceholder)
+                .distinct()
+                .toList();
+        return List.of(SuggestedCommand.apply(argument).withInputs(inputs).toString());
     }
 
     private static String describeConstraints(InputDeclaration input) {

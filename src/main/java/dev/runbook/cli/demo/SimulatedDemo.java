@@ -1,6 +1,7 @@
 package dev.runbook.cli.demo;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
@@ -55,7 +56,8 @@ record SimulatedDemo(Terminal terminal, Path home) {
         SimulatedCluster.of(sim).putKey(DemoCommand.BEFORE, "{}");
 
         terminal.println("");
-        terminal.println(style.bold("2. Take a snapshot") + ": runbook apply backup -i simulated -e to=snapshot.db");
+        terminal.println(style.bold("2. Take a snapshot") + ": "
+                + SuggestedCommand.of("apply", "backup", "-i", "simulated").withInputs("to=snapshot.db"));
         var snapshot = directory.resolve("snapshot.db");
         var backup = applyRunbook(run, "backup.yml", inventories, "to=" + snapshot, false);
         if (backup != ExitCode.DONE) {
@@ -67,8 +69,8 @@ record SimulatedDemo(Terminal terminal, Path home) {
         SimulatedCluster.of(sim).putKey(DemoCommand.AFTER, "{}");
 
         terminal.println("");
-        terminal.println(
-                style.bold("4. Restore the snapshot") + ": runbook apply restore -i simulated -e snapshot=snapshot.db");
+        terminal.println(style.bold("4. Restore the snapshot") + ": "
+                + SuggestedCommand.of("apply", "restore", "-i", "simulated").withInputs("snapshot=snapshot.db"));
         var restore = applyRunbook(run, "restore.yml", inventories, "snapshot=" + snapshot, true);
         return restore == ExitCode.DONE ? printDemoResult(sim) : restore;
     }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.discovery;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
@@ -135,8 +136,8 @@ final class DiscoverCommand implements Callable<Integer> {
                     + e.getClass().getSimpleName() + "); check the directory and its permissions");
         }
         terminal.emitJson(new CliJsonOutput.FileWritten(file.toString(), JsonOutputEnums.FileKind.INVENTORY));
-        terminal.printNote(file + ": " + String.join(", ", hosts)
-                + "; to compare the inventory with the cluster, run `runbook doctor -i " + file + "`");
+        terminal.printNote(file + ": " + String.join(", ", hosts) + "; to compare the inventory with the cluster, run "
+                + SuggestedCommand.of("doctor", "-i", file.toString()).inBackticks());
     }
 
     private static UsageException createFileExistsError(Path file) {

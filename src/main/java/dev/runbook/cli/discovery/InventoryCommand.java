@@ -1,5 +1,6 @@
 package dev.runbook.cli.discovery;
 
+import dev.runbook.api.model.SuggestedCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,6 +17,9 @@ public final class InventoryCommand implements Runnable {
     @Override
     public void run() {
         throw new CommandLine.ParameterException(
-                spec.commandLine(), "no command specified; try `runbook inventory discover USER@HOST`");
+                spec.commandLine(),
+                "no command specified; try "
+                        + SuggestedCommand.of("inventory", "discover", "USER@HOST")
+                                .inBackticks());
     }
 }

@@ -2,6 +2,7 @@ package dev.runbook.cli.discovery;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.inventory.AnsibleVaultPasswordLoader;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.inventory.FactGatheringProgress;
@@ -116,9 +117,11 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
                 && hosts.listHosts().stream()
                         .anyMatch(host -> host.unreachableReason().isPresent())
                 && findVariable("ansible_ssh_common_args").isEmpty()) {
-            terminal.printNote("If these hosts are reachable only from " + first
-                    + ", use it as a jump host: `runbook inventory discover " + formatDestination(first)
-                    + " -e ansible_ssh_common_args='-J " + formatDestination(first) + "' --to inventory.yml`");
+            terminal.printNote("If these hosts are reachable only from " + first + ", use it as a jump host: "
+                    + SuggestedCommand.of("inventory", "discover", formatDestination(first))
+                            .withInputs("ansible_ssh_common_args=-J " + formatDestination(first))
+                            .with("--to", "inventory.yml")
+                            .inBackticks());
         }
         return result;
     }

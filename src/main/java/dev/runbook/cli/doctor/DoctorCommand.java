@@ -127,7 +127,7 @@ public final class DoctorCommand implements Callable<Integer> {
         var terminal = Terminal.forCurrentProcess(output);
         var inventories = inventory.requireInventories();
         var latest = findLatestBackups(terminal);
-        var opened = DoctorSession.open(terminal, inventories, output.inventoryArguments(), connections);
+        var opened = DoctorSession.open(terminal, inventories, connections);
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT.number();
         }

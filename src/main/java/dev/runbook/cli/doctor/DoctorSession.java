@@ -1,6 +1,7 @@
 package dev.runbook.cli.doctor;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.inventory.FactGatheringProgress;
@@ -26,7 +27,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,11 +41,8 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
 
     /**
      * Opens a session. If the inventory is invalid, prints the problems and returns empty.
-     *
-     * @param inventoryArguments the inventories as the user typed them, for use in the suggested commands
      */
-    static Optional<DoctorSession> open(
-            Terminal terminal, List<Path> inventories, List<String> inventoryArguments, ConnectionOptions connections)
+    static Optional<DoctorSession> open(Terminal terminal, List<Path> inventories, ConnectionOptions connections)
             throws UsageException, IOException {
         var selected =
                 ClusterSession.selectHosts(terminal, inventories, connections, List.of("etcd", "kube_control_plane"));
@@ -60,12 +57,11 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
                     host.name(),
                     host.connection() instanceof HostConnectionConfig.SshConnection ssh ? ssh.address() : host.name());
         }
-        var options = new ArrayList<String>();
-        inventoryArguments.forEach(inventory -> options.addAll(List.of("-i", inventory)));
-        options.addAll(connections.toArguments());
+
         boolean sudoNeedsPassword =
                 SudoPasswordProvider.determineSudoPasswordStatus(connections) == SudoPasswordAvailability.GIVEN;
-        var commands = new ShellCommandBuilder(options, connections.toSshArguments(), sudoNeedsPassword, settings);
+        var commands = new ShellCommandBuilder(
+                Invocation.current(), connections.toSshArguments(), sudoNeedsPassword, settings);
         var localRuns =
                 new LocalRunRecords(Set.copyOf(StateDirectory.openRunStore().listRuns()), LockOwnerName::hasExited);
         var nodes = new CliHostConnector(connections.withoutReconnecting())

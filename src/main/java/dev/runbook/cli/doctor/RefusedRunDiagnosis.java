@@ -53,7 +53,7 @@ public final class RefusedRunDiagnosis {
         if (inventories.isEmpty() || !hasRealEtcdHosts(inventories, connections)) {
             return;
         }
-        var opened = DoctorSession.open(terminal, inventories, options.output.inventoryArguments(), connections);
+        var opened = DoctorSession.open(terminal, inventories, connections);
         if (opened.isEmpty()) {
             return;
         }

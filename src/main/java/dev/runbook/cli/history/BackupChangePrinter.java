@@ -1,11 +1,10 @@
 package dev.runbook.cli.history;
 
-import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.objects.search.BackupSearch;
 import dev.runbook.reporting.json.HistoryJsonOutput;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -44,14 +43,13 @@ record BackupChangePrinter(Terminal terminal, List<String> options) {
     }
 
     private void printUndeleteCommand(BackupSearch.Change deletion) {
-        var command = new ArrayList<>(List.of(
-                "runbook",
-                "undelete",
-                HistoryPrinter.toArgument(deletion.key()),
-                "--from",
-                deletion.source().location()));
-        command.addAll(options);
-        terminal.printNote("To recreate the first deleted object, run: "
-                + HistoryPrinter.escape(CommandText.formatCommandLine(command)));
+        var command = SuggestedCommand.of(
+                        "undelete",
+                        HistoryPrinter.toArgument(deletion.key()),
+                        "--from",
+                        deletion.source().location())
+                .withConnectionOptions()
+                .with(options);
+        terminal.printNote("To recreate the first deleted object, run: " + HistoryPrinter.escape(command.toString()));
     }
 }

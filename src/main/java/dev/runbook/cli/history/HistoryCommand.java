@@ -129,7 +129,7 @@ public final class HistoryCommand implements Callable<Integer> {
                 terminal::printNote)) {
             var changes = new BackupSearch(backups, object, all)
                     .findChanges(last, warning -> terminal.printNote("warning: " + warning));
-            new BackupChangePrinter(terminal, listOptions()).print(changes, last);
+            new BackupChangePrinter(terminal, keys.toArguments()).print(changes, last);
         }
     }
 
@@ -153,7 +153,7 @@ public final class HistoryCommand implements Callable<Integer> {
                         terminal,
                         history,
                         snapshot,
-                        listOptions(),
+                        keys.toArguments(),
                         all ? Optional.empty() : Optional.of(listUndoOptions()))
                 .print(summary, last, revision == null && !all);
     }
@@ -164,15 +164,6 @@ public final class HistoryCommand implements Callable<Integer> {
         if (!object.isEmpty()) {
             options.add("--only=" + object);
         }
-        return options;
-    }
-
-    /** Returns the options with which a suggested command reaches the hosts and reads the backups. */
-    private List<String> listOptions() {
-        var options = new ArrayList<String>();
-        output.inventoryArguments().forEach(file -> options.addAll(List.of("-i", file)));
-        options.addAll(connections.toArguments());
-        options.addAll(keys.toArguments());
         return options;
     }
 }

@@ -1,6 +1,6 @@
 package dev.runbook.cli.history;
 
-import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.etcd.history.ChangeGroup;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * Prints the changes in a history, and the commands that undo one of them. No value that may be secret is printed.
  *
  * @param snapshot the snapshot that the history continues
- * @param options the options with which the suggested commands reach the hosts and read the backups
+ * @param options the options with which the suggested commands read the backups
  * @param undoOptions the further options of {@code history undo}, or empty if that command does not know these groups
  */
 public record HistoryPrinter(
@@ -144,9 +144,12 @@ public record HistoryPrinter(
     }
 
     private String formatCommand(List<String> start, List<String> end) {
-        return CommandText.formatCommandLine(Stream.of(List.of("runbook"), start, options, end)
-                .flatMap(List::stream)
-                .toList());
+        return SuggestedCommand.of(start)
+                .withInventory()
+                .withConnectionOptions()
+                .with(options)
+                .with(end)
+                .toString();
     }
 
     private HistoryJsonOutput toJson(ChangeGroup group) {

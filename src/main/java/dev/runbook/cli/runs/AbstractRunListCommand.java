@@ -1,6 +1,7 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOverrideOptions;
@@ -92,7 +93,8 @@ abstract sealed class AbstractRunListCommand implements Callable<Integer>
             if (holder.isPresent() && !terminal.isJsonEnabled()) {
                 terminal.println("  the run is being executed by " + holder.get() + ", "
                         + RunStatusFormatter.describeRunStatus(events));
-                terminal.println("  to follow the run: `runbook runs watch " + run + "`");
+                terminal.println("  to follow the run: "
+                        + SuggestedCommand.of("runs", "watch", run).inBackticks());
             }
         } catch (UsageException e) {
             if (store.findJournalError(run).orElse(null) instanceof UnsupportedJournalException unsupported) {

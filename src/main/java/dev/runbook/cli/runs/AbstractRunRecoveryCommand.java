@@ -1,6 +1,7 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.RunManagementOptions;
 import dev.runbook.cli.options.RunSelectionOptions;
@@ -67,11 +68,13 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
                 selection.takeOver,
                 selection.files);
         var code = switch (engine.takeOver(request, new RecoveryPrinter(terminal, options.assumeYes()))) {
-            case TakeoverResult.AvailableRun(var run) ->
-                finishRun(
+            case TakeoverResult.AvailableRun(var run) -> {
+                Invocation.installDefaultInventories(run.startEvent().call().inventories());
+                yield finishRun(
                         new RunRecoveryWorkflow(
                                 terminal, engine, connections, run.completeInventories(hosts.request()), confirmed),
                         run);
+            }
             case TakeoverResult.CancelledTakeover() -> ExitCode.BAD_INPUT;
             case TakeoverResult.RefusedTakeover() -> ExitCode.PREFLIGHT;
         };

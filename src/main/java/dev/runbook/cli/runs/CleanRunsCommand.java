@@ -1,5 +1,6 @@
 package dev.runbook.cli.runs;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.options.InventoryOverrideOptions;
 import dev.runbook.cli.options.OptionValues;
@@ -89,8 +90,8 @@ final class CleanRunsCommand implements Callable<Integer> {
 
     private Optional<Duration> parseMinimumAge() throws UsageException {
         if (runs.isEmpty() && olderThan == null && keep == null) {
-            throw new UsageException(
-                    "no runs selected; specify run IDs, --older-than or --keep. Use `runbook runs` to list the runs");
+            throw new UsageException("no runs selected; specify run IDs, --older-than or --keep. Use "
+                    + SuggestedCommand.of("runs").inBackticks() + " to list the runs");
         }
         if (olderThan == null) {
             return Optional.empty();

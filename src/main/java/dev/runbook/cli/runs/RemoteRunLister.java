@@ -2,6 +2,7 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.inventory.InventoryConnectionFactory;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
@@ -16,7 +17,6 @@ import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Lists the runs recorded on a host, for a user whose machine does not have the journals of those runs. */
 record RemoteRunLister(Terminal terminal, InventoryConnectionFactory hosts) {
@@ -88,14 +88,16 @@ record RemoteRunLister(Terminal terminal, InventoryConnectionFactory hosts) {
                                         + (journal.records().isEmpty() ? " (the run made no changes on this host)" : "")
                                 : RunHistoryFormatter.renderSummary(run, events));
         if (holder.isPresent() && !events.isEmpty()) {
-            var takeoverArguments = run + " --from-node " + host + " -i "
-                    + hosts.inventories().stream().map(String::valueOf).collect(Collectors.joining(" -i "));
+            var inventories = hosts.inventories().stream().map(String::valueOf).toList();
             terminal.println("  the host has been locked by " + holder.get().owner() + " since "
                     + holder.get().since()
                     + (journal.connected() ? "; the lock owner is connected" : "; the lock owner is not connected"));
-            terminal.println("  next: runbook resume " + takeoverArguments);
+            terminal.println("  next: "
+                    + SuggestedCommand.of("resume", run, "--from-node", host).withInventories(inventories));
             if (!committed) {
-                terminal.println("    or: runbook rollback " + takeoverArguments);
+                terminal.println("    or: "
+                        + SuggestedCommand.of("rollback", run, "--from-node", host)
+                                .withInventories(inventories));
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.runbook.cli.runs;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.RunbookTargetOptions;
@@ -14,7 +15,6 @@ import dev.runbook.recovery.RestoreReversal;
 import dev.runbook.runner.PreviousRun;
 import dev.runbook.runner.RunIdentityGenerator;
 import dev.runbook.runner.UsageException;
-import dev.runbook.transport.shell.script.ShellQuoter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,9 +54,10 @@ record RevertWorkflow(
         }
         var terminal = session.terminal();
         for (var later : plan.laterRuns()) {
-            terminal.printNote("warning: run " + later + " is a later restore or upgrade of these hosts. This revert"
-                    + " goes back further, to the state before run " + earlier.runId()
-                    + ". To undo only the later run, use `runbook revert " + later + "`.");
+            terminal.printNote("warning: run " + later
+                    + " is a later restore or upgrade of these hosts. This revert goes back further, to the"
+                    + " state before run " + earlier.runId() + ". To undo only the later run, use "
+                    + SuggestedCommand.of("revert", later).inBackticks() + ".");
         }
         var code = switch (method) {
             case EtcdRevertMethod.VersionChange change -> changeVersion(change, earlier);
@@ -65,8 +66,8 @@ record RevertWorkflow(
         };
         if (code == ExitCode.DONE && EtcdRecoveryStrategy.hasLeftComponentsStopped(earlier)) {
             terminal.printNote("The data was reverted, but run " + earlier.runId()
-                    + " has not started all control plane components. To start them, try `runbook resume "
-                    + earlier.runId() + "`.");
+                    + " has not started all control plane components. To start them, try "
+                    + SuggestedCommand.of("resume", earlier.runId()).inBackticks() + ".");
             return ExitCode.STUCK;
         }
         return code;
@@ -136,15 +137,17 @@ record RevertWorkflow(
             terminal.printNote("If the log cannot be replayed, for example because the log is damaged or the host has"
                     + " too little memory, use only the retained database. The plan shows how many log entries"
                     + " that database lacks:");
-            terminal.printNote("  runbook revert " + earlier.runId() + " -e database_only=true");
+            terminal.printNote(
+                    "  " + SuggestedCommand.of("revert", earlier.runId()).withInputs("database_only=true"));
         }
         if (salvageResult != ExitCode.BAD_INPUT && Files.exists(EtcdRecoveryStrategy.resolveSafetySnapshot(earlier))) {
             terminal.printNote(
                     "If the retained data cannot be used, restore the snapshot that was taken at the start of"
                             + " the run. That snapshot may lack the last writes before the restore:");
-            terminal.printNote("  runbook revert " + earlier.runId() + " -e "
-                    + ShellQuoter.quote(
-                            reversal.findSnapshotInput() + "=" + EtcdRecoveryStrategy.resolveSafetySnapshot(earlier)));
+            terminal.printNote("  "
+                    + SuggestedCommand.of("revert", earlier.runId())
+                            .withInputs(reversal.findSnapshotInput() + "="
+                                    + EtcdRecoveryStrategy.resolveSafetySnapshot(earlier)));
         }
     }
 

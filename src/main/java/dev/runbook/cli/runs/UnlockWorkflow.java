@@ -1,5 +1,6 @@
 package dev.runbook.cli.runs;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.Terminal;
@@ -71,9 +72,10 @@ record UnlockWorkflow(Terminal terminal, Engine engine, NodeSet fleet) {
             if (!reported.add(run)) {
                 return;
             }
-            terminal.printNote("Run " + run + " has stopped etcd and has not finished. Use `runbook rollback " + run
-                    + "` or `runbook resume " + run + "`; on another machine, add `--from-node " + host
-                    + " -i INVENTORY`.");
+            terminal.printNote("Run " + run + " has stopped etcd and has not finished. Use "
+                    + SuggestedCommand.of("rollback", run).inBackticks() + " or "
+                    + SuggestedCommand.of("resume", run).inBackticks() + "; on another machine, add `"
+                    + SuggestedCommand.formatFromNodeOptions(host) + "`.");
             // Each host stores only its own actions.
             var replaced = new TreeMap<>(ReplacedDataFinder.findReplacedData(plan));
             held.values().stream()

@@ -118,6 +118,6 @@ final class WatchRunCommand implements Callable<Integer> {
 
     private static void printFailuresAndNextCommands(Terminal terminal, FollowUpCommandSuggester next) {
         terminal.printLines(new RunHistoryFormatter(terminal.style()).renderLatestFailures(next.events()));
-        terminal.println("  next: " + next.formatResumeOrRollbackCommands(""));
+        terminal.println("  next: " + next.formatResumeOrRollbackCommands());
     }
 }

@@ -82,7 +82,7 @@ final class SnapshotDiffCommand implements Callable<Integer> {
     public Integer call() throws InvalidSnapshotException, UsageException, IOException {
         if (live == (laterSnapshot != null)) {
             throw new UsageException(
-                    "specify exactly one comparison target: either a second snapshot, or --live with -i INVENTORY");
+                    "specify exactly one comparison target: either a second snapshot, or --live with -i FILE");
         }
         var terminal = Terminal.forCurrentProcess(output);
 

@@ -1,6 +1,5 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.api.model.CommandText;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.runner.PluginLoader;
@@ -16,8 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -26,11 +23,6 @@ import java.util.stream.Stream;
  */
 public final class ExternalPlugins {
     private static final String OPTION = "--plugin";
-
-    /** Matches the start of a suggested command that reads a runbook or a journal, and so needs the plugins. */
-    private static final Pattern SUGGESTED_COMMAND = Pattern.compile(
-            "(?<=^|[`:] |`|  |run )runbook (?=(apply|plan|prove|validate|resume|rollback|revert|runs|steps|unlock)["
-                    + " `])");
 
     private static volatile List<Path> named = List.of();
 
@@ -74,15 +66,9 @@ public final class ExternalPlugins {
         }
     }
 
-    /** Adds the {@code --plugin} options of this process to the commands that a text suggests. */
-    public static String addOptionsToSuggestedCommands(String text) {
-        var options =
-                named.stream().flatMap(jar -> Stream.of(OPTION, jar.toString())).toList();
-        return options.isEmpty()
-                ? text
-                : SUGGESTED_COMMAND
-                        .matcher(text)
-                        .replaceAll("$0" + Matcher.quoteReplacement(CommandText.formatCommandLine(options)) + " ");
+    /** Returns the absolute paths of the jars that {@code --plugin} names. */
+    public static List<String> listNamedJars() {
+        return named.stream().map(Path::toString).toList();
     }
 
     /** Replaces the status with which a plugin has called {@code System.exit}, because 0 would report a success. */

@@ -128,10 +128,8 @@ public final class ReportCollector {
     }
 
     public void reportProblems(List<Problem> found) {
-        var shown = found.stream()
-                .map(this::addRunbookNameHint)
-                .map(terminal::completeSuggestedCommands)
-                .toList();
+        var shown = found.stream().map(this::addRunbookNameHint).toList();
+
         terminal.printProblems(shown);
         problems.addAll(shown);
     }
@@ -175,8 +173,7 @@ public final class ReportCollector {
         outcome = Optional.of(result);
         var lines = new FailureFormatter(OutputStyle.PLAIN).renderOutcome(result);
         if (!lines.isEmpty()) {
-            terminal.emitCiErrorAnnotation(
-                    "runbook " + command + " " + subject, terminal.completeSuggestedCommands(String.join("\n", lines)));
+            terminal.emitCiErrorAnnotation("runbook " + command + " " + subject, String.join("\n", lines));
         }
     }
 
@@ -202,10 +199,8 @@ public final class ReportCollector {
                 SarifReport.render(
                         ProgramVersion.number(), server.root(), Path.of("").toAbsolutePath(), subject, problems)));
         options.markdownSummaryFile()
-                .ifPresent(file -> writeReport(
-                        file,
-                        JsonOutputEnums.FileKind.SUMMARY,
-                        terminal.completeSuggestedCommands(MarkdownSummary.render(findings))));
+                .ifPresent(
+                        file -> writeReport(file, JsonOutputEnums.FileKind.SUMMARY, MarkdownSummary.render(findings)));
         options.htmlReportDirectory()
                 .ifPresent(directory -> ReportPages.render(findings, context)
                         .forEach((name, page) ->

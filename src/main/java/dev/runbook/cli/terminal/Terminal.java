@@ -1,6 +1,5 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.options.OutputOptions;
@@ -23,8 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +31,6 @@ import org.jspecify.annotations.Nullable;
  * standard error.
  */
 public final class Terminal {
-    /** Matches a suggested command that connects to hosts, up to a backtick, a gap or the end of the line. */
-    private static final Pattern CONNECTING_COMMAND = Pattern.compile(
-            "(?m)(?<=^|`|: |  )runbook (?:apply|plan(?! show)|resume|rollback|revert|unlock|doctor|history|undelete"
-                    + "|facts|inventory discover|runs clean|runs(?= -))(?: (?:[\\w/.+:,@%=-]|'[^'\\n]*')++)++(?=`|$|  )");
 
     private final PrintStream out;
     private final PrintStream err;
@@ -45,8 +38,6 @@ public final class Terminal {
     private final boolean json;
     private final Optional<GithubAnnotationFormatter> annotations;
     private final Optional<TerminalScreen> screen;
-    private volatile List<String> inventories = List.of();
-    private volatile List<String> connectionArguments = List.of();
 
     /** Creates a terminal. The {@code screen} parameter is empty if the output cannot be redrawn in place. */
     public Terminal(
@@ -69,7 +60,7 @@ public final class Terminal {
         boolean colour = !options.noColour && isTerminal() && System.getenv("NO_COLOR") == null;
         var style = colour ? OutputStyle.COLOUR : OutputStyle.PLAIN;
         boolean redraws = isTerminal() && !options.json() && supportsCursorMovement(System.getenv("TERM"));
-        var terminal = new Terminal(
+        return new Terminal(
                 System.out,
                 System.err,
                 style,
@@ -78,43 +69,6 @@ public final class Terminal {
                 redraws
                         ? Optional.of(new TerminalScreen(System.out, style, Terminal::installResizeAndExitHandlers))
                         : Optional.empty());
-        terminal.setDefaultInventories(options.inventoryArguments());
-        terminal.connectionArguments = options.connectionArguments();
-        return terminal;
-    }
-
-    /** Sets the inventory paths to show in suggested commands, unless they have already been set. */
-    public void setDefaultInventories(List<String> paths) {
-        if (inventories.isEmpty()) {
-            inventories = List.copyOf(paths);
-        }
-    }
-
-    Problem completeSuggestedCommands(Problem problem) {
-        return problem.withSummary(completeSuggestedCommands(problem.summary()))
-                .withHint(completeSuggestedCommands(problem.next()));
-    }
-
-    private String addConnectionArguments(String text) {
-        return connectionArguments.isEmpty() || !text.contains("runbook ")
-                ? text
-                : CONNECTING_COMMAND
-                        .matcher(text)
-                        .replaceAll(command -> command.group().contains(" " + connectionArguments.getFirst())
-                                ? "$0"
-                                : "$0 " + Matcher.quoteReplacement(CommandText.formatCommandLine(connectionArguments)));
-    }
-
-    /** Adds the plugins, the inventories and the connection options to the commands in hints, so that they work as printed. */
-    public String completeSuggestedCommands(String original) {
-        var text = ExternalPlugins.addOptionsToSuggestedCommands(addConnectionArguments(original));
-        return inventories.isEmpty() || !text.contains("-i INVENTORY")
-                ? text
-                : text.replace(
-                        "-i INVENTORY",
-                        inventories.stream()
-                                .map(path -> CommandText.formatCommandLine(List.of("-i", path)))
-                                .collect(Collectors.joining(" ")));
     }
 
     /** Tracks changes to the terminal size, and clears the progress rows when the process exits. */
@@ -195,7 +149,7 @@ public final class Terminal {
 
     /** Prints a line of text to standard output, or to standard error in JSON mode. */
     public void println(String text) {
-        printLine(json ? err : out, completeSuggestedCommands(text));
+        printLine(json ? err : out, text);
     }
 
     /** Prints lines of text to standard output, or to standard error in JSON mode. */
@@ -204,8 +158,7 @@ public final class Terminal {
             print(
                     json ? err : out,
                     lines.stream()
-                            .map(line -> ControlCharacterEscaper.escapeLine(completeSuggestedCommands(line), style)
-                                    + System.lineSeparator())
+                            .map(line -> ControlCharacterEscaper.escapeLine(line, style) + System.lineSeparator())
                             .collect(Collectors.joining()));
         }
     }
@@ -265,7 +218,7 @@ public final class Terminal {
 
     /** Prints a progress message to standard error, which keeps standard output free for the result. */
     public void printNote(String text) {
-        printLine(err, completeSuggestedCommands(text));
+        printLine(err, text);
     }
 
     /** Prints a warning from a shutdown hook, which may run after the command has returned. */
@@ -273,8 +226,7 @@ public final class Terminal {
         System.err.println("runbook: " + text);
     }
 
-    public void printProblems(List<Problem> found) {
-        var problems = found.stream().map(this::completeSuggestedCommands).toList();
+    public void printProblems(List<Problem> problems) {
         if (json) {
             problems.forEach(problem -> emitJson(JsonOutputMapper.of(problem)));
         } else if (!problems.isEmpty()) {

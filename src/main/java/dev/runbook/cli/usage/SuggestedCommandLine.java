@@ -1,6 +1,6 @@
 package dev.runbook.cli.usage;
 
-import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.formats.yaml.YamlDialect;
 import dev.runbook.formats.yaml.YamlDocument;
@@ -36,7 +36,7 @@ final class SuggestedCommandLine {
 
     private static final Pattern URL_PASSWORD = Pattern.compile("(://[^/:@]*:)[^@]+@");
 
-    private final List<String> words = new ArrayList<>(List.of("runbook"));
+    private final List<String> words = new ArrayList<>();
     private final TypedArguments typed;
     private final List<InputDeclaration> inputs;
     private final Deque<String> unusedOperands;
@@ -96,7 +96,7 @@ final class SuggestedCommandLine {
 
     /** Returns the command in one line, followed by a line for each kind of argument that was not repeated. */
     List<String> render() {
-        var lines = new ArrayList<>(List.of("  " + CommandText.formatCommandLine(words)));
+        var lines = new ArrayList<>(List.of("  " + SuggestedCommand.of(words)));
         if (!typed.unknownOptions().isEmpty()) {
             lines.add("hint: these options do not apply and were left out: "
                     + String.join(

@@ -3,6 +3,7 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.CommandsInSource;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SourceTexts;
 import dev.runbook.formats.catalog.Catalog;
@@ -179,6 +180,38 @@ class HintsTest {
         assertThat(calls).isGreaterThan(50);
     }
 
+    /** A command in a plain string lacks the inventory, the connection options and the plugins of the invocation. */
+    @Test
+    void buildsEveryConnectingCommandWithSuggestedCommand() throws IOException {
+        assertThat(CommandsInSource.scanMainCode().spelledOut())
+                .as("commands that must be built with SuggestedCommand")
+                .isEmpty();
+    }
+
+    @Test
+    void distinguishesSpelledOutCommandsFromNamesHelpAndBuiltCommands() throws IOException {
+        var found = CommandsInSource.scan(List.of(new SourceTexts.Text("Sample.java", """
+            @Command(footer = "runbook doctor root@cp1")
+            class Sample {
+                String name = "`runbook revert` and `runbook runs clean` do not apply";
+                String split = "on " + host + ", use `runbook" + " unlock " + host + "`";
+                String format = "runbook resume %s".formatted(run);
+                String option = "add `--from-node a -i INVENTORY`";
+                String built = SuggestedCommand.apply("rejoin").withInputs("member=" + host).inBackticks();
+            }
+            """)));
+
+        assertThat(found.spelledOut())
+                .extracting(SourceTexts.Text::text)
+                .containsExactly(
+                        "on VALUE, use `runbook unlock VALUE`",
+                        "runbook resume %s",
+                        "add `--from-node a -i INVENTORY`");
+        assertThat(found.built())
+                .extracting(SourceTexts.Text::text)
+                .containsExactly("`runbook apply rejoin -i INVENTORY -e member=VALUE`");
+    }
+
     private static List<String> findInvocationErrors(String call) {
         CommandLine command = CLI;
         var errors = new ArrayList<String>();
@@ -198,7 +231,7 @@ class HintsTest {
         }
         // A quoted value can contain the options of another program.
         var options = OPTION.matcher(
-                String.join(" ", List.of(words).subList(index, words.length)).replaceAll("='[^']*'", ""));
+                String.join(" ", List.of(words).subList(index, words.length)).replaceAll("[= ]'[^']*'", ""));
         while (options.find()) {
             if (command.getCommandSpec().findOption(options.group(1)) == null) {
                 errors.add(command.getCommandSpec().qualifiedName() + " has no option " + options.group(1));

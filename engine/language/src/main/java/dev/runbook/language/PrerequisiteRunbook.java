@@ -1,6 +1,7 @@
 package dev.runbook.language;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +82,9 @@ public record PrerequisiteRunbook(InputDeclaration input, RunbookLoadRequest req
             return Optional.of(createProblem(
                     describeNameAndPurpose() + " is invalid: "
                             + errors.getFirst().summary(),
-                    "run `runbook validate " + request.runbook() + "` for details"));
+                    "run "
+                            + SuggestedCommand.of("validate", request.runbook().toString())
+                                    .inBackticks() + " for details"));
         }
         var inputs = checked.loaded().orElseThrow().runbook().inputs();
         if (inputs.stream().noneMatch(each -> each.name().equals(OUTPUT_INPUT_NAME))) {

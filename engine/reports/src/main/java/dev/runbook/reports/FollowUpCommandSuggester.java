@@ -1,5 +1,6 @@
 package dev.runbook.reports;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.JournalFile;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Suggests the next CLI commands for a run, based on its journal. All output formats use these suggestions, so that
@@ -26,7 +28,7 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
      * @param condition what the user must do or check first, or an empty string
      * @param purpose an infinitive phrase, such as "to continue"
      */
-    public record SuggestedCommand(String condition, String command, String purpose) {}
+    public record FollowUp(String condition, SuggestedCommand command, String purpose) {}
 
     public boolean isRunCommitted() {
         return events.stream().anyMatch(RunEvent.RunCommitted.class::isInstance);
@@ -63,38 +65,38 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
      * Returns the {@code runbook resume} and {@code runbook rollback} commands that apply to an unfinished run,
      * formatted for use in a sentence.
      */
-    public String formatResumeOrRollbackCommands(String options) {
-        return "`runbook resume " + run + options + "`"
-                + (isRunCommitted() ? "" : " or `runbook rollback " + run + options + "`");
+    public String formatResumeOrRollbackCommands(String... options) {
+        var resume = SuggestedCommand.of("resume", run).with(options);
+        var rollback = SuggestedCommand.of("rollback", run).with(options);
+        return resume.inBackticks() + (isRunCommitted() ? "" : " or " + rollback.inBackticks());
     }
 
     /** Returns the suggested next commands for the outcome of a run, with the most common command first. */
-    public List<SuggestedCommand> suggestCommandsFor(RunOutcome outcome) {
-        var resume = "runbook resume " + run;
-        var steps = new ArrayList<SuggestedCommand>();
+    public List<FollowUp> suggestCommandsFor(RunOutcome outcome) {
+        var resume = SuggestedCommand.of("resume", run);
+        var steps = new ArrayList<FollowUp>();
         switch (outcome) {
             case RunOutcome.SuccessOutcome _, RunOutcome.RolledBackOutcome _, RunOutcome.NotStartedOutcome _ -> {}
             case RunOutcome.InterruptedOutcome interrupted -> {
-                steps.add(
-                        new SuggestedCommand("", resume, isRollingBack() ? "to continue the rollback" : "to continue"));
+                steps.add(new FollowUp("", resume, isRollingBack() ? "to continue the rollback" : "to continue"));
                 if (interrupted.rollbackBlocker().isEmpty()) {
                     steps.addAll(suggestRollback());
                 }
             }
             case RunOutcome.StoppedAtCheckpointOutcome stopped -> {
                 if (stopped.paused()) {
-                    steps.add(new SuggestedCommand("fix the cause, then", resume, "to retry from the checkpoint"));
+                    steps.add(new FollowUp("fix the cause, then", resume, "to retry from the checkpoint"));
                     steps.addAll(suggestRollback());
                 }
             }
             case RunOutcome.LockLostOutcome _ ->
-                steps.add(new SuggestedCommand(
+                steps.add(new FollowUp(
                         "wait for the other runbook controller to finish. Use this command only if that controller has"
                                 + " stopped or `runbook unlock` has released its lock",
                         resume,
                         "to continue"));
             case RunOutcome.ManualInterventionOutcome stuck -> {
-                steps.add(new SuggestedCommand(
+                steps.add(new FollowUp(
                         "fix the problems listed above, then run this command",
                         resume,
                         stuck.committed() ? "to complete the run" : "to continue the rollback"));
@@ -102,13 +104,14 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
             }
             case RunOutcome.DecisionRequiredOutcome(var inDoubt) -> {
                 var decisions = inDoubt.stream()
-                        .map(action -> " --assume-done " + (action.step() + 1) + ":" + action.host())
+                        .map(action -> (action.step() + 1) + ":" + action.host())
                         .distinct()
-                        .collect(Collectors.joining());
-                steps.add(new SuggestedCommand(
+                        .flatMap(action -> Stream.of("--assume-done", action))
+                        .toList();
+                steps.add(new FollowUp(
                         "check on the hosts whether each action completed. For each action that did not, replace"
                                 + " --assume-done with --assume-not-done in this command",
-                        resume + decisions,
+                        resume.with(decisions),
                         "to continue"));
                 steps.addAll(suggestRollback());
             }
@@ -129,10 +132,10 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
         return JournalFile.replayEvents(events).phase() == RunState.RunPhase.BACKWARD;
     }
 
-    private List<SuggestedCommand> suggestRollback() {
+    private List<FollowUp> suggestRollback() {
         return isRunCommitted() || isRollingBack()
                 ? List.of()
-                : List.of(new SuggestedCommand("", "runbook rollback " + run, describeEffectOfRollbackCommand()));
+                : List.of(new FollowUp("", SuggestedCommand.of("rollback", run), describeEffectOfRollbackCommand()));
     }
 
     /** Describes the effect of {@code runbook rollback} on a run, such as "to roll back all hosts". */
@@ -143,9 +146,9 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
                 .orElse("to roll back all hosts");
     }
 
-    private List<SuggestedCommand> suggestRevert() {
+    private List<FollowUp> suggestRevert() {
         return canRevert()
-                ? List.of(new SuggestedCommand("", "runbook revert " + run, describeEffectOfRevertCommand()))
+                ? List.of(new FollowUp("", SuggestedCommand.of("revert", run), describeEffectOfRevertCommand()))
                 : List.of();
     }
 
@@ -154,7 +157,7 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
         return findEffectOfRevertCommand().orElseThrow();
     }
 
-    private static List<SuggestedCommand> suggestSkippingUnreachableHosts(RunOutcome.ManualInterventionOutcome stuck) {
+    private static List<FollowUp> suggestSkippingUnreachableHosts(RunOutcome.ManualInterventionOutcome stuck) {
         var hosts = stuck.unresolvedActions().stream()
                 .map(RunOutcome.UnresolvedAction::host)
                 .filter(stuck.unreachable()::contains)
@@ -163,9 +166,9 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
         if (hosts.isEmpty()) {
             return List.of();
         }
-        return List.of(new SuggestedCommand(
+        return List.of(new FollowUp(
                 "if you cannot bring " + hosts + " back online, repeat the original command with --unreachable",
-                "runbook apply ... --unreachable " + hosts,
+                SuggestedCommand.of("apply", "...", "--unreachable", hosts),
                 "to skip the unreachable hosts"));
     }
 }

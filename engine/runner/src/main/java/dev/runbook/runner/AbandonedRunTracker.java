@@ -1,6 +1,7 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.runtime.execute.LaterRunGuard;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.JournalFile;
@@ -31,8 +32,8 @@ record AbandonedRunTracker(RunStore store) {
                     store.markAbandoned(run, later);
                     notices.accept("The unfinished run " + run
                             + " is now abandoned, because this run has changed the same paths. Its files are kept"
-                            + " until you run `runbook runs clean "
-                            + run + "`.");
+                            + " until you run "
+                            + SuggestedCommand.of("runs", "clean", run).inBackticks() + ".");
                 }
             }
         } catch (IOException | UsageException | NodeUnreachableException e) {

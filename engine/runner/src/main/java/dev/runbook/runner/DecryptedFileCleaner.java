@@ -1,6 +1,7 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.formats.io.OwnerOnly;
 import dev.runbook.formats.io.TemporaryDirectory;
 import dev.runbook.runtime.execute.LocalPathRewriter;
@@ -159,12 +160,13 @@ public record DecryptedFileCleaner(RunStore store, Clock clock) {
         }
         var kept = "Decrypted files are retained in " + resolveRunDirectory(run);
         if (Files.exists(store.journalPath(run))) {
-            return Optional.of(kept + " because `runbook resume " + run
-                    + "` still needs to upload them. They are removed when the run ends.");
+            return Optional.of(
+                    kept + " because " + SuggestedCommand.of("resume", run).inBackticks()
+                            + " still needs to upload them. They are removed when the run ends.");
         }
         return findSavedPlanExpiry(run)
-                .map(expiry -> kept + " for the saved plan of run " + run
-                        + ". To remove them, apply the plan or run `runbook runs clean " + run + "`. After "
+                .map(expiry -> kept + " for the saved plan of run " + run + ". To remove them, apply the plan or run "
+                        + SuggestedCommand.of("runs", "clean", run).inBackticks() + ". After "
                         + expiry.truncatedTo(ChronoUnit.SECONDS)
                         + ", the next runbook command removes them automatically.");
     }

@@ -1,5 +1,6 @@
 package dev.runbook.runner;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.text.Secrets;
@@ -322,7 +323,9 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             throws UsageException, IOException {
         run.requireUncommitted(catalog);
         run.requireSecrets(true);
-        var cause = new RunEvent.StopCause.StopRequested("`runbook rollback " + run.runId() + "`");
+        // The journal records which command stopped the run. Nobody repeats that command, so it has no options.
+        var command = SuggestedCommand.of("rollback", run.runId()).format(SuggestedCommand.Invocation.NONE);
+        var cause = new RunEvent.StopCause.StopRequested("`" + command + "`");
         return store.findSupersedingRun(run.runId()).isPresent()
                 ? continueRun(run, fleet, listener, executor -> executor.rollBackSupersededRun(cause))
                 : continueRun(run, fleet, listener, executor -> executor.rollBack(cause, decisions));
@@ -369,8 +372,8 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             // Another process may have continued the run while the caller was waiting for confirmation.
             if (store.readEvents(id).map(List::size).orElse(0) != run.events().size()) {
                 throw new UsageException("another process has continued run " + id
-                        + " in the meantime, so this command made no changes; run `runbook runs show " + id
-                        + "` to see the current state");
+                        + " in the meantime, so this command made no changes; run "
+                        + SuggestedCommand.of("runs", "show", id).inBackticks() + " to see the current state");
             }
             try (var _ = listener.onRunStarted(fleet, interrupt)) {
                 lock.watchForStopRequest(interrupt, listener);

@@ -67,7 +67,7 @@ record FinishedRunFinder(RunStore store, Clock clock) {
         return hasEnded(events.get()) || store.isAbandoned(run)
                 ? Optional.empty()
                 : Optional.of("run " + run + " is unfinished and still needs its artifacts; finish it first with "
-                        + new FollowUpCommandSuggester(run, events.get()).formatResumeOrRollbackCommands(""));
+                        + new FollowUpCommandSuggester(run, events.get()).formatResumeOrRollbackCommands());
     }
 
     private static boolean hasEnded(List<RunEvent> events) {

@@ -2,6 +2,7 @@ package dev.runbook.runner;
 
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.formats.text.Secrets;
@@ -178,7 +179,9 @@ final class PlanPreparer {
             throws UsageException {
         var files = checkInputFiles(loaded);
         if (lint.hasErrors()) {
-            listener.onNotice("Run `runbook validate --explain RULE` to see what a rule means and how to suppress it.");
+            listener.onNotice("Run "
+                    + SuggestedCommand.of("validate", "--explain", "RULE").inBackticks()
+                    + " to see what a rule means and how to suppress it.");
         }
         if (lint.hasErrors() || !files.isEmpty()) {
             var all = new ArrayList<>(lint.problems());

@@ -1,6 +1,7 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.io.DurableFile;
@@ -347,8 +348,9 @@ public final class PreviousRun {
         var changed = isCommitted() ? List.<String>of() : LocalFileHash.findChangedRunbookFiles(began.call());
         if (!changed.isEmpty()) {
             throw new UsageException(changed.getFirst() + " has changed since run " + id
-                    + " was planned, and a run can only be resumed with the confirmed plan. Restore the original file"
-                    + " to resume, or run `runbook rollback " + id + "` and then apply the new runbook");
+                    + " was planned, and a run can only be resumed with the confirmed plan. Restore the"
+                    + " original file to resume, or run "
+                    + SuggestedCommand.of("rollback", id).inBackticks() + " and then apply the new runbook");
         }
         for (var send : LocalPathRewriter.findPendingTransfers(state())) {
             if (!Files.isReadable(send.source())
@@ -357,7 +359,10 @@ public final class PreviousRun {
                         + " bytes, SHA-256 " + send.sha256()
                         + "), but that file is missing or different on this machine; specify its location with"
                         + " --file FILE"
-                        + (isCommitted() ? "" : ", or roll back the run with `runbook rollback " + id + "`"));
+                        + (isCommitted()
+                                ? ""
+                                : ", or roll back the run with "
+                                        + SuggestedCommand.of("rollback", id).inBackticks()));
             }
         }
         filesChecked = true;
@@ -374,18 +379,24 @@ public final class PreviousRun {
                 .isPresent();
         if (run.isRunCommitted()) {
             throw new UsageException("run " + run.run() + " is committed and cannot be rolled back. "
-                    + (succeeded ? "" : "If it is unfinished, `runbook resume " + run.run() + "` completes it. ")
+                    + (succeeded
+                            ? ""
+                            : "If it is unfinished, "
+                                    + SuggestedCommand.of("resume", run.run()).inBackticks() + " completes it. ")
                     + (canRevertFromRecords(catalog)
-                            ? "Use `runbook revert " + id + "` to take its changes back."
+                            ? "Use " + SuggestedCommand.of("revert", id).inBackticks() + " to take its changes back."
                             : run.canRevert()
-                                    ? "Use `runbook revert " + run.run() + "` " + run.describeEffectOfRevertCommand()
-                                            + "."
+                                    ? "Use "
+                                            + SuggestedCommand.of("revert", run.run())
+                                                    .inBackticks() + " " + run.describeEffectOfRevertCommand() + "."
                                     : "`runbook revert` does not apply either: " + explainWhyNotRevertible(catalog)));
         }
         if (succeeded) {
             throw new UsageException("run " + run.run()
                     + " succeeded, and only unfinished runs can be rolled back. Its changes are still in place."
-                    + (canRevertFromRecords(catalog) ? " Use `runbook revert " + id + "` to take them back." : ""));
+                    + (canRevertFromRecords(catalog)
+                            ? " Use " + SuggestedCommand.of("revert", id).inBackticks() + " to take them back."
+                            : ""));
         }
     }
 

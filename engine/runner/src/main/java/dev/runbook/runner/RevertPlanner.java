@@ -1,5 +1,6 @@
 package dev.runbook.runner;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runtime.execute.RevertScheduler;
@@ -24,8 +25,9 @@ record RevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadRequest give
                                     + RevertScheduler.findObstacle(run.run(), earlier.state())
                                             .orElse("its hosts have no records of it")
                             : "run " + run.run()
-                                    + " is not committed and has not succeeded, so there is nothing to revert. If it is unfinished, `runbook rollback "
-                                    + run.run() + "` undoes its changes.");
+                                    + " is not committed and has not succeeded, so there is nothing to revert. If it is unfinished, "
+                                    + SuggestedCommand.of("rollback", run.run()).inBackticks()
+                                    + " undoes its changes.");
         }
         return catalog.extensions(RecoveryStrategy.class).stream()
                 .filter(strategy -> run.canRevert() && strategy.isResponsibleFor(earlier))

@@ -2,6 +2,7 @@ package dev.runbook.runner;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.formats.text.Secrets;
 import dev.runbook.inventory.HostListParser;
 import dev.runbook.inventory.Inventory;
@@ -271,10 +272,12 @@ final class RunJournalLocator {
     private static String formatTakeoverCommands(RunStore store, String run) {
         try {
             return new FollowUpCommandSuggester(run, store.readEvents(run).orElse(List.of()))
-                    .formatResumeOrRollbackCommands(" --take-over");
+                    .formatResumeOrRollbackCommands("--take-over");
         } catch (UsageException e) {
             // Ignore the exception, because the main error message already reports the unreadable journal.
-            return "`runbook resume " + run + " --take-over --from-node HOST -i INVENTORY`";
+            return SuggestedCommand.of("resume", run, "--take-over", "--from-node", "HOST")
+                    .withInventory()
+                    .inBackticks();
         }
     }
 
@@ -482,8 +485,9 @@ final class RunJournalLocator {
         listener.onProblems(List.of(Problem.onCommandLine(
                 "unreachable",
                 "cannot determine whether run " + run.runId() + " is committed without " + down,
-                "bring " + down + " back online, or run `runbook revert " + run.runId() + " --unreachable " + down
-                        + "` on the machine that started the run")));
+                "bring " + down + " back online, or run "
+                        + SuggestedCommand.of("revert", run.runId(), "--unreachable", down)
+                                .inBackticks() + " on the machine that started the run")));
         for (var strategy : engine.catalog().extensions(RecoveryStrategy.class)) {
             if (strategy.isResponsibleFor(run)) {
                 listener.onNotice(strategy.describeManualRevert(
@@ -506,10 +510,13 @@ final class RunJournalLocator {
                 var _ = listener.onWaitingForHosts(fleet)) {
             var found = RunOwnershipTransfer.readStoredPlan(fleet.node(host), run);
             if (found.isEmpty()) {
-                throw new UsageException(
-                        host + " has no plan for run " + run + "; use `runbook runs --from-node " + host
-                                + " -i INVENTORY` to list the runs on that host. A run that stopped before storing its"
-                                + " plan made no changes. To release its locks, use `runbook unlock -i INVENTORY`");
+                throw new UsageException(host + " has no plan for run " + run + "; use "
+                        + SuggestedCommand.of("runs", "--from-node", host)
+                                .withInventory()
+                                .inBackticks()
+                        + " to list the runs on that host. A run that stopped before storing its plan made no"
+                        + " changes. To release its locks, use "
+                        + SuggestedCommand.of("unlock").withInventory().inBackticks());
             }
             return found.get();
         } catch (NodeUnreachableException e) {

@@ -1,5 +1,6 @@
 package dev.runbook.runner;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.runtime.execute.RunCancellationSignal;
 import dev.runbook.runtime.execute.RunOutcome;
 import java.io.IOException;
@@ -162,8 +163,8 @@ public final class RunLock implements AutoCloseable {
     /** Acquires the lock of a run, and fails if another process has acquired the lock first. */
     public static RunLock acquire(RunStore store, String run, Clock clock) throws UsageException, IOException {
         return tryAcquire(store, run, clock)
-                .orElseThrow(() -> new UsageException("another process has just started executing run " + run
-                        + "; use `runbook runs` to see which process"));
+                .orElseThrow(() -> new UsageException("another process has just started executing run " + run + "; use "
+                        + SuggestedCommand.of("runs").inBackticks() + " to see which process"));
     }
 
     private static void writeAtomically(Path file, String text) throws IOException {

@@ -1,6 +1,7 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.formats.io.DurableFile;
 import dev.runbook.formats.io.OwnerOnly;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The directory on the controller that holds the journal and the retained artifacts of every run. */
@@ -120,9 +120,11 @@ public record RunStore(Path directory) {
     /** Reads the journal of a run that must exist on this machine. */
     public List<RunEvent> requireEvents(String run) throws UsageException {
         return readEvents(run)
-                .orElseThrow(() -> new UsageException("run " + run
-                        + " not found on this machine; use `runbook runs` to list local runs, or"
-                        + " `runbook runs --from-node HOST -i INVENTORY` to list the runs on a host"));
+                .orElseThrow(() -> new UsageException("run " + run + " not found on this machine; use "
+                        + SuggestedCommand.of("runs").inBackticks() + " to list local runs, or "
+                        + SuggestedCommand.of("runs", "--from-node", "HOST")
+                                .withInventory()
+                                .inBackticks() + " to list the runs on a host"));
     }
 
     /** Returns the problem to report for a run whose journal was written by another version of runbook. */
@@ -167,16 +169,17 @@ public record RunStore(Path directory) {
                 .map(RunEvent.RunBegan.class::cast)
                 .findFirst()
                 .filter(_ -> !RunIdentityGenerator.isSimulatedRunId(run))
-                .map(began -> "to recover from the journals on the hosts, run `runbook resume " + run + " --from-node "
-                        + began.hosts().getFirst()
-                        + formatInventoryOptions(began.call().inventories())
-                        + "` (or `runbook rollback` with the same arguments). --from-node accepts any of "
+                .map(began -> "to recover from the journals on the hosts, run "
+                        + SuggestedCommand.of(
+                                        "resume",
+                                        run,
+                                        "--from-node",
+                                        began.hosts().getFirst())
+                                .withInventories(began.call().inventories())
+                                .inBackticks()
+                        + " (or `runbook rollback` with the same arguments). --from-node accepts any of "
                         + String.join(", ", began.hosts()))
                 .orElse("");
-    }
-
-    private static String formatInventoryOptions(List<String> files) {
-        return files.stream().map(file -> " -i " + file).collect(Collectors.joining());
     }
 
     /** Returns the file that records the place of a finished run in its series. See {@link RunRetention}. */

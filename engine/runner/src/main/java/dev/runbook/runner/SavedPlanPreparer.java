@@ -1,6 +1,7 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.formats.text.Secrets;
 import dev.runbook.inventory.Inventory;
 import dev.runbook.inventory.InventoryFingerprint;
@@ -106,7 +107,9 @@ record SavedPlanPreparer(Engine engine, PlanListener listener) {
                 : List.of(Problem.onCommandLine(
                         "plan-already-applied",
                         "this plan was already applied as run " + plan.run().id(),
-                        "run `runbook runs show " + plan.run().id() + "` to see the result, or create a new plan"));
+                        "run "
+                                + SuggestedCommand.of("runs", "show", plan.run().id())
+                                        .inBackticks() + " to see the result, or create a new plan"));
     }
 
     /** Rejects a plan whose run may have been removed since, because the plan could then be applied twice. */

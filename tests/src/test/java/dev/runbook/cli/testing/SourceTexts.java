@@ -76,6 +76,7 @@ public final class SourceTexts {
                 }
             }
         }
+        texts.addAll(CommandsInSource.scanMainCode().built());
         return texts;
     }
 

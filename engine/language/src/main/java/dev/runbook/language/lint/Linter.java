@@ -1,6 +1,7 @@
 package dev.runbook.language.lint;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.language.LintRuleSuppression;
@@ -82,7 +83,9 @@ public final class Linter {
                 .flatMap(rule -> Stream.of(rule.code(), rule.kebabCaseName()))
                 .toList();
         return SpellingSuggester.buildSuggestionOrFallback(
-                name, known, "run `runbook validate --explain` to list the rules");
+                name,
+                known,
+                "run " + SuggestedCommand.of("validate", "--explain").inBackticks() + " to list the rules");
     }
 
     private Stream<LintRuleSet> listRuleSets() {

@@ -1,5 +1,6 @@
 package dev.runbook.reports.html;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.reports.DowntimeForecast;
 import dev.runbook.reports.RunHistory;
 import dev.runbook.runtime.execute.PlanJournalConverter;
@@ -90,7 +91,8 @@ public final class PlanReportPage {
                 safety + " Nothing has been changed yet.",
                 List.of(context.file()
                         .map(file -> new ReportSummary.Recommendation(
-                                "To apply exactly this plan (it can be applied only once):", "runbook apply " + file))
+                                "To apply exactly this plan (it can be applied only once):",
+                                SuggestedCommand.of("apply", file)))
                         .orElse(new ReportSummary.Recommendation(
                                 "This plan was not saved. `runbook apply` builds a new plan and asks"
                                         + " for confirmation."))));

@@ -1,5 +1,6 @@
 package dev.runbook.reports.html;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.reports.FailureFormatter;
 import dev.runbook.reports.FollowUpCommandSuggester;
 import dev.runbook.reports.RunHistoryFormatter;
@@ -29,6 +30,10 @@ public record ReportSummary(
 
     /** A next step that a report recommends to the user. The CLI command may be an empty string. */
     public record Recommendation(String text, String command) {
+        Recommendation(String text, SuggestedCommand command) {
+            this(text, command.toString());
+        }
+
         Recommendation(String text) {
             this(text, "");
         }
@@ -75,7 +80,7 @@ public record ReportSummary(
                                         data,
                                         new Recommendation(
                                                 "Fix the cause, then retry from the checkpoint:",
-                                                "runbook resume " + run)));
+                                                SuggestedCommand.of("resume", run))));
                     case PARTLY_APPLIED ->
                         new ReportSummary(
                                 Severity.WARNING,
@@ -90,7 +95,8 @@ public record ReportSummary(
                                         ? "The run stopped after the commit, so it can be resumed but not rolled back."
                                         : "The run stopped before it finished, and its hosts remain locked.",
                                 addRollbackRecommendation(
-                                        data, new Recommendation("To resume the run:", "runbook resume " + run)));
+                                        data,
+                                        new Recommendation("To resume the run:", SuggestedCommand.of("resume", run))));
                 })
                 .orElseGet(() -> new ReportSummary(
                         Severity.WARNING,
@@ -99,9 +105,10 @@ public record ReportSummary(
                                 + " runbook process terminated unexpectedly.",
                         addRollbackRecommendation(
                                 data,
-                                new Recommendation("To check whether the run is active:", "runbook runs"),
+                                new Recommendation("To check whether the run is active:", SuggestedCommand.of("runs")),
                                 new Recommendation(
-                                        "To resume the run if it is not active:", "runbook resume " + run))));
+                                        "To resume the run if it is not active:",
+                                        SuggestedCommand.of("resume", run)))));
     }
 
     private static String describeCheckpoint(RunReportData data) {
@@ -124,7 +131,7 @@ public record ReportSummary(
                     hasCheckpoint
                             ? "Or, to undo the changes made after the last checkpoint and keep the earlier changes:"
                             : "Or, to roll back all hosts to their original state:",
-                    "runbook rollback " + data.run()));
+                    SuggestedCommand.of("rollback", data.run())));
         }
         return next;
     }
@@ -136,7 +143,8 @@ public record ReportSummary(
                 ? List.of(
                         first,
                         new Recommendation(
-                                "Only " + steps.describeEffectOfRevertCommand() + ":", "runbook revert " + data.run()))
+                                "Only " + steps.describeEffectOfRevertCommand() + ":",
+                                SuggestedCommand.of("revert", data.run())))
                 : List.of(first);
     }
 
@@ -151,7 +159,7 @@ public record ReportSummary(
             if (!RetainedArtifacts.findByHost(data).isEmpty()) {
                 next.add(new Recommendation(
                         "To remove the files that the run kept, when they are no longer needed:",
-                        "runbook runs clean " + data.run()));
+                        SuggestedCommand.of("runs", "clean", data.run())));
             }
         }
         int steps = data.history().plannedSteps().size();
@@ -206,7 +214,8 @@ public record ReportSummary(
                     addRevertRecommendation(
                             data,
                             new Recommendation(
-                                    "Fix the problems listed below, then complete the run:", "runbook resume " + run)));
+                                    "Fix the problems listed below, then complete the run:",
+                                    SuggestedCommand.of("resume", run))));
         }
         if (data.cause().isEmpty()) {
             return new ReportSummary(
@@ -217,7 +226,7 @@ public record ReportSummary(
                             data,
                             new Recommendation(
                                     "Check the hosts, then specify whether each command completed:",
-                                    "runbook resume " + run + " --assume-done STEP:HOST")));
+                                    SuggestedCommand.of("resume", run, "--assume-done", "STEP:HOST"))));
         }
         // The journal does not record which hosts were unreachable, so a report that is built from the journal shows a
         // placeholder for the host names.
@@ -226,11 +235,11 @@ public record ReportSummary(
                 : List.of("HOST");
         var next = new ArrayList<Recommendation>();
         next.add(new Recommendation(
-                "Fix the problems listed below, then continue the rollback:", "runbook resume " + run));
+                "Fix the problems listed below, then continue the rollback:", SuggestedCommand.of("resume", run)));
         if (!down.isEmpty()) {
             next.add(new Recommendation(
                     "To proceed without " + String.join(", ", down) + " if the connection cannot be restored:",
-                    "runbook apply ... --unreachable " + String.join(",", down)));
+                    SuggestedCommand.of("apply", "...", "--unreachable", String.join(",", down))));
         }
         return new ReportSummary(
                 Severity.BAD,

@@ -126,7 +126,7 @@ public final class RunJsonOutputMapper {
                 run.isRunCommitted(),
                 lockedHosts,
                 run.suggestCommandsFor(outcome).stream()
-                        .map(FollowUpCommandSuggester.SuggestedCommand::command)
+                        .map(followUp -> followUp.command().toString())
                         .toList());
     }
 

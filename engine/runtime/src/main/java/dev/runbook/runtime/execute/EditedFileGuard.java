@@ -7,6 +7,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Sha256;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.runtime.execute.EditedTreeFinder.RemainingAction;
 import dev.runbook.runtime.execute.RecentChangeQuery.LastAction;
 import dev.runbook.runtime.journal.RunPlan;
@@ -317,10 +318,13 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                         + (edit.canBeUndone()
                                 ? "save a copy of the file, undo the edit"
                                 : "move the file to a directory that the run does not change,")
-                        + " and run `runbook resume " + claim.run() + "`. To keep the edit, "
+                        + " and run "
+                        + SuggestedCommand.of("resume", claim.run()).inBackticks() + ". To keep the edit, "
                         + (log.state().phase() == RunState.RunPhase.COMMITTED
                                 ? ""
-                                : "end the run with `runbook rollback " + claim.run() + "`, ")
+                                : "end the run with "
+                                        + SuggestedCommand.of("rollback", claim.run())
+                                                .inBackticks() + ", ")
                         + "add the edit to the runbook and apply the runbook again"));
     }
 

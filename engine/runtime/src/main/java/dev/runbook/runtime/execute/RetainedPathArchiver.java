@@ -1,6 +1,7 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.NodeLockRequest;
@@ -30,8 +31,9 @@ final class RetainedPathArchiver {
                                 .flatMap(_ -> archiveOnHost(steps, fleet, claim, host)))
                 .forEach((host, failure) -> failure.ifPresent(cause -> observer.onNotice(
                         "The files that this run replaced or removed on " + host + " could not be tidied up: "
-                                + cause.summary() + ". To delete them after the run has ended, run `runbook runs clean "
-                                + claim.run() + "`.")));
+                                + cause.summary() + ". To delete them after the run has ended, run "
+                                + SuggestedCommand.of("runs", "clean", claim.run())
+                                        .inBackticks() + ".")));
     }
 
     private static Optional<OperationFailure> archiveOnHost(

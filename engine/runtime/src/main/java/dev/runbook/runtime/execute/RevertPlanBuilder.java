@@ -4,6 +4,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.runtime.execute.RevertScheduler.Position;
 import dev.runbook.runtime.journal.MarkRevertedAction;
@@ -128,7 +129,9 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
                             "changed-since-run",
                             conflict.message() + " after run " + run
                                     + other.map(", by run %s"::formatted).orElse(""),
-                            other.map("run `runbook revert %s` first"::formatted)
+                            other.map(laterRun -> "run "
+                                                    + SuggestedCommand.of("revert", laterRun)
+                                                            .inBackticks() + " first")
                                             .orElse(
                                                     "take that change back by hand, for example by moving a new file elsewhere")
                                     + ", or leave out the host with --limit"));

@@ -1,6 +1,7 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunEvent.ExitState;
 import dev.runbook.runtime.journal.RunEvent.StopCause;
@@ -131,8 +132,9 @@ public final class RunExecutor {
     private RunOutcome handleJournalFailure(String reason) {
         if (log.state().plan().isPresent()) {
             return new RunOutcome.InterruptedOutcome(new StopCause.StopRequested(
-                    reason + "; free up disk space first, or continue on another machine with --from-node "
-                            + fleet.nodes().firstEntry().getKey() + " -i INVENTORY"));
+                    reason + "; free up disk space first, or continue on another machine with "
+                            + SuggestedCommand.formatFromNodeOptions(
+                                    fleet.nodes().firstEntry().getKey())));
         }
         // No action runs before the plan is written to the journal, so the host locks can be released.
         locks.release();

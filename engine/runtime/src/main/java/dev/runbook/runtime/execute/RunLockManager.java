@@ -2,6 +2,7 @@ package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.transport.NodeJournal;
 import dev.runbook.transport.NodeJournalEntry;
@@ -141,7 +142,8 @@ final class RunLockManager {
                     host,
                     "run " + claim.run()
                             + " was taken over with the plan from another host, and this host has a different plan or"
-                            + " none; to compare the plans, repeat this command with `--from-node HOST -i INVENTORY`"));
+                            + " none; to compare the plans, repeat this command with `"
+                            + SuggestedCommand.formatFromNodeOptions("HOST") + "`"));
         }
         // Mark the host as locked first, because the lock request may succeed even if its response is lost.
         locked.add(host);
@@ -159,8 +161,8 @@ final class RunLockManager {
             throw fleet.node(host).hasPersistentLockAndJournal()
                     ? new NodeUnreachableException(
                             "only this host stores its actions, and they have not been read",
-                            "repeat this command with `--from-node " + host + " -i INVENTORY`. If the host has lost the"
-                                    + " files of the run, continue on the machine that started the run")
+                            "repeat this command with `" + SuggestedCommand.formatFromNodeOptions(host)
+                                    + "`. If the host has lost the files of the run, continue on the machine that started the run")
                     : new NodeUnreachableException(
                             "the actions on the controller can be read only while two hosts of the run are reachable",
                             "bring another host back online, and repeat this command");
@@ -181,15 +183,18 @@ final class RunLockManager {
     }
 
     private String buildLockHint(String host, NodeLockRequest holder) throws NodeUnreachableException {
-        var fromNode = "--from-node " + host + " -i INVENTORY";
+        var fromNode = SuggestedCommand.formatFromNodeOptions(host);
         if (holder.run().equals(claim.run())) {
             return "if the process that holds the lock is no longer running, repeat this command with `" + fromNode
                     + "`";
         }
         boolean committed =
                 RunOwnershipTransfer.hasCommitRecord(fleet.node(host).readJournal(holder.run()));
-        return "wait for run " + holder.run() + " to finish. If its process is no longer running, run `runbook resume "
-                + holder.run() + "`" + (committed ? "" : " or `runbook rollback " + holder.run() + "`")
+        return "wait for run " + holder.run() + " to finish. If its process is no longer running, run "
+                + SuggestedCommand.of("resume", holder.run()).inBackticks()
+                + (committed
+                        ? ""
+                        : " or " + SuggestedCommand.of("rollback", holder.run()).inBackticks())
                 + " on the machine that started the run, or on this machine with " + fromNode;
     }
 
@@ -256,7 +261,9 @@ final class RunLockManager {
 
     private static RunOutcome.UnresolvedAction describeOutdatedJournal(String host, String cause) {
         return createLockFailure(
-                host, cause + ", so the local journal is out of date; pass `--from-node " + host + " -i INVENTORY`");
+                host,
+                cause + ", so the local journal is out of date; pass `" + SuggestedCommand.formatFromNodeOptions(host)
+                        + "`");
     }
 
     private interface HostOperation {

@@ -5,6 +5,7 @@ import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Sha256;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.formats.catalog.Catalog;
@@ -146,7 +147,13 @@ public final class SavedPlanFile {
 
     private static ParseResult createParseFailure(String summary) {
         return new ParseResult.ParseFailure(Problem.onCommandLine(
-                "bad-plan", summary, "create a new plan with `runbook plan RUNBOOK -i INVENTORY -o FILE`"));
+                "bad-plan",
+                summary,
+                "create a new plan with "
+                        + SuggestedCommand.of("plan", "RUNBOOK")
+                                .withInventory()
+                                .with("-o", "FILE")
+                                .inBackticks()));
     }
 
     /** Returns the SHA-256 of a plan's JSON without whitespace, so that reformatting the file does not change it. */

@@ -2,6 +2,7 @@ package dev.runbook.runtime.text;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PluginAction;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import dev.runbook.formats.text.OutputStyle;
@@ -120,10 +121,13 @@ public record PlanFormatter(OutputStyle style) {
         }
         var run = plan.run().id();
         return List.of(
-                "If the terminal closes, the run continues. To follow it, run `runbook runs watch " + run + "`.",
+                "If the terminal closes, the run continues. To follow it, run "
+                        + SuggestedCommand.of("runs", "watch", run).inBackticks() + ".",
                 "If the runbook process or its machine dies during the outage, the hosts do not roll back by"
                         + " themselves.",
-                "Stopped services stay stopped until you run `runbook resume " + run + "`.",
-                "On another machine, add `--from-node " + plan.hosts().getFirst() + " -i INVENTORY` to that command.");
+                "Stopped services stay stopped until you run "
+                        + SuggestedCommand.of("resume", run).inBackticks() + ".",
+                "On another machine, add `"
+                        + SuggestedCommand.formatFromNodeOptions(plan.hosts().getFirst()) + "` to that command.");
     }
 }

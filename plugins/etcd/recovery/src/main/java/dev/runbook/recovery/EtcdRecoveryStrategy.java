@@ -1,5 +1,6 @@
 package dev.runbook.recovery;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.controlplane.model.ControlPlaneRoles;
 import dev.runbook.language.RunbookLoadRequest;
@@ -24,11 +25,17 @@ public final class EtcdRecoveryStrategy implements RecoveryStrategy {
     @Override
     public String explainWhyNotRevertible(PreviousRun run) {
         return hasRole(run, ControlPlaneRoles.RESTORES_DATA)
-                ? "no member had data before the restore. To restore other data, run `runbook apply restore -i"
-                        + " INVENTORY -e snapshot=FILE`"
-                : "the run did not restore a snapshot or change the etcd version. To undo a membership change, use"
-                        + " `runbook apply remove-member -i INVENTORY -e member=HOST` or `runbook apply rejoin -i"
-                        + " INVENTORY -e member=HOST`";
+                ? "no member had data before the restore. To restore other data, run "
+                        + SuggestedCommand.apply("restore")
+                                .withInputs("snapshot=FILE")
+                                .inBackticks()
+                : "the run did not restore a snapshot or change the etcd version. To undo a membership change, use "
+                        + SuggestedCommand.apply("remove-member")
+                                .withInputs("member=HOST")
+                                .inBackticks() + " or "
+                        + SuggestedCommand.apply("rejoin")
+                                .withInputs("member=HOST")
+                                .inBackticks();
     }
 
     @Override
@@ -36,9 +43,8 @@ public final class EtcdRecoveryStrategy implements RecoveryStrategy {
         var started = run.state().steps();
         return listPendingStarts(run).stream().allMatch(step -> started.containsKey(step.index()))
                 ? Optional.empty()
-                : Optional.of("run " + run.runId()
-                        + " has not restarted the API servers yet. Complete the run with `runbook resume " + run.runId()
-                        + "`, then revert it.");
+                : Optional.of("run " + run.runId() + " has not restarted the API servers yet. Complete the run with "
+                        + SuggestedCommand.of("resume", run.runId()).inBackticks() + ", then revert it.");
     }
 
     @Override
@@ -50,9 +56,10 @@ public final class EtcdRecoveryStrategy implements RecoveryStrategy {
     @Override
     public String describeManualRevert(PreviousRun run, RunbookLoadRequest given) {
         return PreviousEtcdVersion.of(run.plan().steps())
-                .map(previous -> "To return to etcd " + previous.version()
-                        + " when all members are up, run:\n  `runbook apply " + previous.selectRunbook()
-                        + " -i INVENTORY " + RestoreReversal.formatInputs(previous.buildInputs(run.runId())) + "`")
+                .map(previous -> "To return to etcd " + previous.version() + " when all members are up, run:\n  "
+                        + SuggestedCommand.apply(previous.selectRunbook())
+                                .withInputs(previous.buildInputs(run.runId()))
+                                .inBackticks())
                 .orElseGet(() -> RestoreReversal.describeAlternative(run, given));
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.recovery;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.action.EtcdDataAction;
 import dev.runbook.controlplane.model.ControlPlaneRoles;
 import dev.runbook.language.RunbookLoadRequest;
@@ -37,9 +38,9 @@ record EtcdRevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadRequest 
     private Optional<RevertPlan.Method> planRestore() throws UsageException {
         var run = earlier.runId();
         if (engine.store().areArtifactsRemoved(run)) {
-            throw new UsageException("run " + run
-                    + " cannot be reverted: `runbook runs clean` removed the data from before"
-                    + " the restore. Restore a backup from before the run instead.");
+            throw new UsageException(
+                    "run " + run + " cannot be reverted: `runbook runs clean` removed the data from before"
+                            + " the restore. Restore a backup from before the run instead.");
         }
         var inputs = new ArrayList<String>();
         var history = earlier.createCommandSuggester();
@@ -97,8 +98,10 @@ record EtcdRevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadRequest 
     }
 
     private String formatRestoreCommand(List<String> inputs) {
-        return "runbook apply restore-before-upgrade -i INVENTORY -e snapshot="
-                + EtcdRecoveryStrategy.resolveSafetySnapshot(earlier) + " -e " + String.join(" -e ", inputs);
+        return SuggestedCommand.apply("restore-before-upgrade")
+                .withInputs("snapshot=" + EtcdRecoveryStrategy.resolveSafetySnapshot(earlier))
+                .withInputs(inputs)
+                .toString();
     }
 
     /** Returns {@code host:path} if the pre-restore snapshot was saved on a host instead of the local machine. */

@@ -1,7 +1,6 @@
 package dev.runbook.recovery;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.model.CommandText;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runner.PlanResult;
@@ -21,7 +20,6 @@ import java.util.Optional;
  */
 public record FailedLogReplay(List<String> survivors, List<String> advice) {
     private static final String SURVIVOR_INPUT = "survivor";
-    private static final String INVENTORY_PLACEHOLDER = "-i INVENTORY";
 
     /** Examines the journal of a plan that was applied. Returns empty if the run ended otherwise, such as after Ctrl-C. */
     public static Optional<FailedLogReplay> find(PlanResult planned, RunStore store) throws UsageException {
@@ -78,13 +76,5 @@ public record FailedLogReplay(List<String> survivors, List<String> advice) {
                 .filter(TemporaryClusterAction.SaveTemporaryMemberData.class::isInstance)
                 .map(action -> ((TemporaryClusterAction.SaveTemporaryMemberData) action).fallback())
                 .findFirst();
-    }
-
-    /** Returns the advice, with the given connection options added to each of its commands. */
-    public List<String> formatAdvice(List<String> options) {
-        var arguments = (INVENTORY_PLACEHOLDER + " " + CommandText.formatCommandLine(options)).strip();
-        return advice.stream()
-                .map(line -> line.replace(INVENTORY_PLACEHOLDER, arguments))
-                .toList();
     }
 }

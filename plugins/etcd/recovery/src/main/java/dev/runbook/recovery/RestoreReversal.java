@@ -2,6 +2,7 @@ package dev.runbook.recovery;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.controlplane.action.EtcdDataAction;
@@ -18,7 +19,6 @@ import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.execute.PlanJournalConverter;
 import dev.runbook.runtime.journal.RunPlan;
-import dev.runbook.transport.shell.script.ShellQuoter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -190,29 +190,27 @@ public final class RestoreReversal {
     /** Explains how to get the data back without the original runbook. */
     static String describeAlternative(PreviousRun earlier, RunbookLoadRequest given) {
         var history = earlier.createCommandSuggester();
-        var inventories = given.inventories().stream()
-                        .map(path -> "-i " + ShellQuoter.quote(path.toString()))
-                        .collect(Collectors.joining(" "))
-                + given.unreachable()
-                        .map(hosts -> " --unreachable " + ShellQuoter.quote(hosts))
-                        .orElse("");
+
         var commands = new ArrayList<String>();
         var snapshot = EtcdRecoveryStrategy.resolveSafetySnapshot(earlier);
         if (!ReplacedDataFinder.findReplacedData(earlier.plan()).isEmpty()) {
             snapshot = Path.of("before-" + earlier.runId() + ".db");
-            commands.add("`runbook apply salvage " + inventories + " "
-                    + formatInputs(listSalvageInputs(earlier, snapshot)) + "`");
+            commands.add(addTarget(SuggestedCommand.of("apply", "salvage"), given)
+                    .withInputs(listSalvageInputs(earlier, snapshot))
+                    .inBackticks());
         }
-        var options = inventories + " " + formatInputs(List.of("snapshot=" + snapshot));
-        commands.add(
-                history.hasStepWithExecutionRole(ControlPlaneRoles.SWITCHES_MANIFESTS)
-                        ? "`runbook apply restore-before-upgrade " + options + " -e manifests=" + earlier.runId() + "`"
-                        : "`runbook apply restore " + options + "`");
+        var restore = history.hasStepWithExecutionRole(ControlPlaneRoles.SWITCHES_MANIFESTS)
+                ? addTarget(SuggestedCommand.of("apply", "restore-before-upgrade"), given)
+                        .withInputs("snapshot=" + snapshot, "manifests=" + earlier.runId())
+                : addTarget(SuggestedCommand.of("apply", "restore"), given).withInputs("snapshot=" + snapshot);
+        commands.add(restore.inBackticks());
         return "To restore the previous data with the shipped runbooks instead, run:\n  "
                 + String.join("\n  ", commands);
     }
 
-    static String formatInputs(List<String> inputs) {
-        return inputs.stream().map(input -> "-e " + ShellQuoter.quote(input)).collect(Collectors.joining(" "));
+    private static SuggestedCommand addTarget(SuggestedCommand command, RunbookLoadRequest given) {
+        return command.withInventories(
+                        given.inventories().stream().map(Path::toString).toList())
+                .withUnreachable(given.unreachable().stream().toList());
     }
 }

@@ -189,7 +189,7 @@ class EtcdRecoveryTest implements RecoveryListener {
         var run = apply(plan).runId();
 
         assertThat(takeOverWithoutCp3(plan)).isEqualTo(new TakeoverResult.RefusedTakeover());
-        assertThat(output).contains("runbook revert " + run + " --unreachable cp3", "--unreachable cp3 -e 'snapshot=");
+        assertThat(output).contains("runbook revert " + run + " --unreachable cp3", "--unreachable cp3 -e snapshot=");
         assertThat(engine.planUnlock(plan.fleet()).locks()).isEmpty();
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.simulation;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cluster.factsfile.FactsFile;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -44,8 +45,11 @@ public final class RecordedClusterFactory {
                 .toList();
         if (!missing.isEmpty()) {
             throw new UsageException(file + " has no facts for " + String.join(", ", missing) + ", only for "
-                    + String.join(", ", facts.hosts().keySet())
-                    + "; record the missing facts with `runbook facts -i INVENTORY -o " + file + "`");
+                    + String.join(", ", facts.hosts().keySet()) + "; record the missing facts with "
+                    + SuggestedCommand.of("facts")
+                            .withInventory()
+                            .with("-o", file.toString())
+                            .inBackticks());
         }
         var selected = new LinkedHashMap<String, HostFacts>();
         for (var host : hosts) {

@@ -1,6 +1,7 @@
 package dev.runbook.backup.bundle;
 
 import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.backup.bundle.BackupCompletenessFinding.FindingSeverity;
 import dev.runbook.controlplane.model.HostInstallationType;
 import dev.runbook.controlplane.model.KubeadmFiles;
@@ -63,9 +64,10 @@ public final class BackupCompletenessCheck {
                                         .readFileText(KubeadmFiles.API_SERVER)
                                         .orElse(""))
                         .map(reason -> host.createWarningFinding(reason))
-                        .orElseGet(() ->
-                                host.createOkFinding("the backed-up files are sufficient to set up hosts with different"
-                                        + " names and addresses (`runbook apply restore-elsewhere`)")));
+                        .orElseGet(() -> host.createOkFinding(
+                                "the backed-up files are sufficient to set up hosts with different names and addresses ("
+                                        + SuggestedCommand.of("apply", "restore-elsewhere")
+                                                .inBackticks() + ")")));
             }
             findings.addAll(hostFindings);
         }

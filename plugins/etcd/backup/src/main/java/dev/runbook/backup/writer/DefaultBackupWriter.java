@@ -3,6 +3,7 @@ package dev.runbook.backup.writer;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.backup.BackupJsonCodec;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.BackupManifest.StoredObjectInfo;
@@ -131,8 +132,10 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
                 : snapshot.lacksWritesOf()
                         .filter(names -> !names.isEmpty())
                         .map(names -> "warning: the cluster is at revision " + Math.max(1, snapshot.revision())
-                                + ", and may have lost" + " the writes in " + String.join(", ", names)
-                                + ", which pruning keeps. Run `runbook doctor --backups STORE`");
+                                + ", and may have lost the writes in " + String.join(", ", names)
+                                + ", which pruning keeps. Run "
+                                + SuggestedCommand.of("doctor", "--backups", "STORE")
+                                        .inBackticks());
     }
 
     /**

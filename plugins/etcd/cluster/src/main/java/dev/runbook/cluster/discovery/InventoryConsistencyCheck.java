@@ -1,6 +1,7 @@
 package dev.runbook.cluster.discovery;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -62,9 +63,10 @@ public record InventoryConsistencyCheck(
             return List.of(Problem.onCommandLine(
                     "member-never-started",
                     "etcd member " + description + " was added to " + membership.source() + " but never started",
-                    "unless the member is currently being added, remove it with `runbook apply remove-member -i"
-                            + " INVENTORY -e member="
-                            + member.id() + "`"));
+                    "unless the member is currently being added, remove it with "
+                            + SuggestedCommand.apply("remove-member")
+                                    .withInputs("member=" + member.id())
+                                    .inBackticks()));
         }
         var candidates = facts.groups().getOrDefault(MEMBERS, List.of()).stream()
                 .filter(host -> unreachableHosts.contains(host)
@@ -78,9 +80,10 @@ public record InventoryConsistencyCheck(
                 "member-not-in-inventory",
                 "no reachable inventory host runs etcd member " + description,
                 candidates.isEmpty()
-                        ? "add the member's host to the etcd group; if the member is permanently lost, remove it with"
-                                + " `runbook apply remove-member -i INVENTORY -e member="
-                                + member.id() + "`"
+                        ? "add the member's host to the etcd group; if the member is permanently lost, remove it with "
+                                + SuggestedCommand.apply("remove-member")
+                                        .withInputs("member=" + member.id())
+                                        .inBackticks()
                         : "the member may run on " + String.join(", ", candidates)
                                 + "; fix the problems reported for that host first"));
     }
@@ -152,10 +155,12 @@ public record InventoryConsistencyCheck(
                     "member " + member.name() + " belongs to cluster " + reportedClusterId.get() + ", but "
                             + membership.source() + " has the cluster ID "
                             + membership.clusterId().get(),
-                    "if only this member was restored, run `runbook apply rejoin -i INVENTORY -e member="
-                            + host.host()
-                            + "`; if it belongs to a different cluster, correct ansible_host or remove the"
-                            + " host from the etcd group"));
+                    "if only this member was restored, run "
+                            + SuggestedCommand.apply("rejoin")
+                                    .withInputs("member=" + host.host())
+                                    .inBackticks()
+                            + "; if it belongs to a different cluster, correct ansible_host or remove the host from"
+                            + " the etcd group"));
         }
         if (member.findInMemberList(membership.members()).isEmpty()) {
             return List.of(Problem.onHost(

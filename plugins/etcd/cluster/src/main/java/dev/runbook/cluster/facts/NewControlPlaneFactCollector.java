@@ -4,6 +4,7 @@ import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.model.UrlHostFormatter;
 import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.backup.bundle.HostFileTarArchive;
@@ -107,9 +108,10 @@ public final class NewControlPlaneFactCollector {
             problems.add(Problem.onCommandLine(
                     "no-template-host",
                     "cannot use the old hosts as a template for the new hosts: " + e.getMessage(),
-                    "use a kubeadm cluster with the stacked etcd topology and a backup created by `runbook"
-                            + " apply backup-offsite`. For other setups, provision the certificates and"
-                            + " configuration with the tool that installed the old hosts"));
+                    "use a kubeadm cluster with the stacked etcd topology and a backup created by "
+                            + SuggestedCommand.of("apply", "backup-offsite").inBackticks()
+                            + ". For other setups, provision the certificates and configuration with the tool that"
+                            + " installed the old hosts"));
         } catch (NodeUnreachableException | MemberUnreachableException | InvalidSnapshotException | IOException e) {
             problems.add(Problem.onCommandLine(
                     "no-template-host",
@@ -439,10 +441,12 @@ public final class NewControlPlaneFactCollector {
                             + String.join(", ", responding)
                             + "; two clusters with the same identity would manage the same volumes, load"
                             + " balancers and workers",
-                    "to move a healthy cluster without losing writes, run `runbook apply move-control-plane -i"
-                            + " COMBINED_INVENTORY -e old_host=OLD -e member=NEW` with an inventory of the old and new"
-                            + " hosts. Otherwise power off the old hosts, or accept the risk with -e"
-                            + " allow=old-site-reachable"));
+                    "to move a healthy cluster without losing writes, run "
+                            + SuggestedCommand.of("apply", "move-control-plane", "-i", "COMBINED_INVENTORY")
+                                    .withInputs("old_host=OLD", "member=NEW")
+                                    .inBackticks()
+                            + " with an inventory of the old and new hosts. Otherwise power off the old hosts, or"
+                            + " accept the risk with -e allow=old-site-reachable"));
         }
         return problems;
     }

@@ -6,6 +6,7 @@ import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.cluster.facts.startup.StartupFactCollector;
 import dev.runbook.controlplane.action.ControlPlaneQuery;
@@ -429,11 +430,17 @@ final class NewHostFactCollector {
         reportProblem(
                 "host-not-new",
                 reason,
-                "check the inventory, and run `runbook runs` to see whether an earlier run must be resumed or rolled"
-                        + " back. For a host that already has a control plane, use `runbook apply restore -i"
-                        + " CLUSTER_INVENTORY -e snapshot=BACKUP` or `runbook apply rejoin -i CLUSTER_INVENTORY -e"
-                        + " member="
-                        + facts.host() + "` with the inventory of that cluster");
+                "check the inventory, and run " + SuggestedCommand.of("runs").inBackticks()
+                        + " to see whether an earlier run must be resumed or rolled back. For a host that already"
+                        + " has a control plane, use "
+                        + SuggestedCommand.of("apply", "restore", "-i", "CLUSTER_INVENTORY")
+                                .withInputs("snapshot=BACKUP")
+                                .inBackticks()
+                        + " or "
+                        + SuggestedCommand.of("apply", "rejoin", "-i", "CLUSTER_INVENTORY")
+                                .withInputs("member=" + facts.host())
+                                .inBackticks()
+                        + " with the inventory of that cluster");
     }
 
     private void reportProblem(String code, String summary, String hint) {

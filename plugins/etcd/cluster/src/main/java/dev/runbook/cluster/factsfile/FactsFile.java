@@ -1,6 +1,7 @@
 package dev.runbook.cluster.factsfile;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.formats.json.JsonErrorFormatter;
@@ -97,6 +98,12 @@ public final class FactsFile {
 
     private static ParseResult createParseFailure(String name, String summary) {
         return new ParseResult.ParseFailure(Problem.onCommandLine(
-                "bad-facts", summary, "record the facts again with `runbook facts -i INVENTORY -o " + name + "`"));
+                "bad-facts",
+                summary,
+                "record the facts again with "
+                        + SuggestedCommand.of("facts")
+                                .withInventory()
+                                .with("-o", name)
+                                .inBackticks()));
     }
 }

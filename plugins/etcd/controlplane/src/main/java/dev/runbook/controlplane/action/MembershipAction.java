@@ -2,6 +2,7 @@ package dev.runbook.controlplane.action;
 
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.model.StoredName;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.controlplane.model.EtcdTool;
 import java.time.Duration;
@@ -112,8 +113,8 @@ public sealed interface MembershipAction extends ControlPlaneAction {
             // data.
             return new RollbackStrategy.PermanentChange("member " + id + " (" + name
                     + ") was down and has been removed from the member list. Removing a member that is down"
-                    + " does not reduce fault tolerance. To add the member again, run `runbook apply rejoin -i"
-                    + " INVENTORY -e member=HOST`");
+                    + " does not reduce fault tolerance. To add the member again, run "
+                    + SuggestedCommand.apply("rejoin").withInputs("member=HOST").inBackticks());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.controlplane.model;
 
+import dev.runbook.api.model.SuggestedCommand;
 import java.util.Collection;
 import java.util.List;
 
@@ -46,11 +47,16 @@ public final class EtcdAlarms {
 
     public static String suggestRemedy(List<String> raised) {
         return raised.stream().allMatch(EtcdAlarms::isNoSpace)
-                ? "run `runbook apply make-room -i INVENTORY` to free up space, adding -e quota_mib=N if the quota is"
-                        + " too small"
-                : "stop the member named in the alarm, run `etcdctl alarm disarm` against another member, and replace"
-                        + " the data of the stopped member with `runbook apply remove-member -i INVENTORY -e"
-                        + " member=HOST` and then `runbook apply rejoin -i INVENTORY -e member=HOST`";
+                ? "run " + SuggestedCommand.apply("make-room").inBackticks()
+                        + " to free up space, adding -e quota_mib=N if the quota is too small"
+                : "stop the member named in the alarm, run `etcdctl alarm disarm` against another member,"
+                        + " and replace the data of the stopped member with "
+                        + SuggestedCommand.apply("remove-member")
+                                .withInputs("member=HOST")
+                                .inBackticks() + " and then "
+                        + SuggestedCommand.apply("rejoin")
+                                .withInputs("member=HOST")
+                                .inBackticks();
     }
 
     private static String parseType(String alarm) {

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.history;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.history.UnreachablePointException.Reason;
 import dev.runbook.etcd.identity.MemberId;
@@ -21,8 +22,6 @@ import java.util.stream.LongStream;
 
 /** The points that can be reached by replaying one log onto one snapshot. A point is identified by its Raft index. */
 public final class ReplayWindow implements ChangeHistory {
-    private static final String USE_REVISION =
-            "specify a revision, which `runbook history -i INVENTORY` shows for each change";
 
     /** Whether the window includes the last acknowledged write. */
     public enum End {
@@ -154,7 +153,7 @@ public final class ReplayWindow implements ChangeHistory {
             throw refuse(
                     Reason.OUTSIDE_WINDOW,
                     "the log contains no times, because it has no readable Lease of a Kubernetes control plane",
-                    USE_REVISION);
+                    suggestRevision());
         }
         var renewals = clock.findRenewalsBefore(time);
         if (renewals.size() > 1) {
@@ -163,7 +162,7 @@ public final class ReplayWindow implements ChangeHistory {
                     time
                             + " occurs more than once in the log, because the clocks of the control plane differed or"
                             + " were set back",
-                    USE_REVISION);
+                    suggestRevision());
         }
         if (renewals.isEmpty() && !time.isBefore(clock.last().orElseThrow())) {
             throw refuse(
@@ -236,5 +235,10 @@ public final class ReplayWindow implements ChangeHistory {
             }
             writer.commit();
         }
+    }
+
+    private static String suggestRevision() {
+        return "specify a revision, which "
+                + SuggestedCommand.of("history").withInventory().inBackticks() + " shows for each change";
     }
 }

@@ -1,10 +1,12 @@
 package dev.runbook.etcd.metrics;
 
+import dev.runbook.api.model.SuggestedCommand;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -14,8 +16,9 @@ public enum EtcdMetric {
     DB_SIZE(
             MetricUnit.BYTES,
             "etcd_mvcc_db_total_size_in_bytes",
-            "etcd rejects writes when the database reaches its quota; run `runbook apply make-room -i INVENTORY` to"
-                    + " free space, and add -e quota_mib=N if the quota is too small"),
+            () -> "etcd rejects writes when the database reaches its quota; run "
+                    + SuggestedCommand.apply("make-room").inBackticks()
+                    + " to free space, and add -e quota_mib=N if the quota is too small"),
     DB_IN_USE(
             MetricUnit.BYTES,
             "etcd_mvcc_db_total_size_in_use_in_bytes",
@@ -70,9 +73,15 @@ public enum EtcdMetric {
 
     private final MetricUnit unit;
     private final String series;
-    private final String remedy;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The suppliers have no state.
+    private final Supplier<String> remedy;
 
     EtcdMetric(MetricUnit unit, String series, String remedy) {
+        this(unit, series, () -> remedy);
+    }
+
+    EtcdMetric(MetricUnit unit, String series, Supplier<String> remedy) {
         this.unit = unit;
         this.series = series;
         this.remedy = remedy;
@@ -93,7 +102,7 @@ public enum EtcdMetric {
 
     /** Returns a hint that explains why this metric may exceed its limit and how to fix the problem. */
     public String remedy() {
-        return remedy;
+        return remedy.get();
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.runbook.doctor.diagnosis;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.runtime.text.ControlCharacterEscaper;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * An action that the operator can take to fix a root cause.
@@ -15,6 +16,9 @@ import java.util.List;
  */
 public record NextStep(String description, List<String> commands, String cost, List<Premise> premises) {
     static final String NO_COST = "no downtime, no data loss";
+
+    /** Matches a command that restores data. Options such as {@code --plugin} can precede the subcommand. */
+    private static final Pattern RESTORE_COMMAND = Pattern.compile("runbook\\s(?:--.*\\s)?apply\\srestore(?!-pki).*");
 
     public NextStep {
         // Escape control characters, because file names and member names come from the hosts and are untrusted.
@@ -33,7 +37,8 @@ public record NextStep(String description, List<String> commands, String cost, L
      */
     public boolean losesData() {
         return !premises.isEmpty()
-                || commands.stream().anyMatch(command -> command.matches("runbook\\sapply\\srestore(?!-pki).*"));
+                || commands.stream()
+                        .anyMatch(command -> RESTORE_COMMAND.matcher(command).matches());
     }
 
     /** Marks the step as one that loses data. Its cost must state which writes are lost. */

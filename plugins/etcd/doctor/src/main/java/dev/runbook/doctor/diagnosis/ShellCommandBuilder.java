@@ -2,6 +2,8 @@ package dev.runbook.doctor.diagnosis;
 
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.formats.ssh.HostConnectionConfig;
@@ -13,51 +15,48 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Builds commands that work when they are pasted into a shell on the controller. Every argument is quoted as needed,
  * because paths and names come from the hosts.
  *
- * @param runbookOptions the inventory and connection options with which the diagnosis was requested
+ * @param invocation the inventory and connection options with which the diagnosis was requested
  * @param sshOptions the equivalent options of ssh
  * @param sudoNeedsPassword whether the user has provided a sudo password outside the inventory
  * @param unreachable the hosts that a runbook must be told to skip
  */
 public record ShellCommandBuilder(
-        List<String> runbookOptions,
+        Invocation invocation,
         List<String> sshOptions,
         boolean sudoNeedsPassword,
         Map<String, HostConnectionConfig> connections,
         List<String> unreachable) {
     public ShellCommandBuilder(
-            List<String> runbookOptions,
+            Invocation invocation,
             List<String> sshOptions,
             boolean sudoNeedsPassword,
             Map<String, HostConnectionConfig> connections) {
-        this(runbookOptions, sshOptions, sudoNeedsPassword, connections, List.of());
+        this(invocation, sshOptions, sudoNeedsPassword, connections, List.of());
     }
 
     ShellCommandBuilder withUnreachableHosts(List<String> hosts) {
-        return new ShellCommandBuilder(runbookOptions, sshOptions, sudoNeedsPassword, connections, hosts);
+        return new ShellCommandBuilder(invocation, sshOptions, sudoNeedsPassword, connections, hosts);
     }
 
     /** Returns the command that applies a shipped runbook with inputs such as {@code member=cp3}. */
     String formatApply(String runbook, String... inputs) {
-        var options = new ArrayList<String>();
-        for (var input : inputs) {
-            options.addAll(List.of("-e", input));
-        }
-        if (!unreachable.isEmpty()) {
-            options.addAll(List.of("--unreachable", String.join(",", unreachable)));
-        }
-        return formatSubcommand(List.of("apply", runbook), options);
+        return startCommand(List.of("apply", runbook))
+                .withInputs(inputs)
+                .withUnreachable(unreachable)
+                .format(invocation);
     }
 
     String formatSubcommand(List<String> subcommand, List<String> options) {
-        return CommandText.formatCommandLine(Stream.of(List.of("runbook"), subcommand, runbookOptions, options)
-                .flatMap(List::stream)
-                .toList());
+        return startCommand(subcommand).with(options).format(invocation);
+    }
+
+    private static SuggestedCommand startCommand(List<String> subcommand) {
+        return SuggestedCommand.of(subcommand).withInventory().withConnectionOptions();
     }
 
     /** Returns a step that runs commands as root on a host, without downtime or data loss. */

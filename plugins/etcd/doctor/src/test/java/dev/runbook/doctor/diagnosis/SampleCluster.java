@@ -7,6 +7,7 @@ import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult.FileSystemInfo;
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.cluster.facts.WalReach;
 import dev.runbook.cluster.health.HealthIndicator;
 import dev.runbook.cluster.health.MemberHealth;
@@ -145,7 +146,8 @@ final class SampleCluster {
     ShellCommandBuilder createCommands() {
         var connections = new HashMap<String, HostConnectionConfig>();
         addresses.keySet().forEach(host -> connections.put(host, new HostConnectionConfig.SimulatedConnection()));
-        return new ShellCommandBuilder(List.of("-i", "prod.yml"), List.of(), false, connections);
+        return new ShellCommandBuilder(
+                new Invocation(List.of(), List.of("prod.yml"), List.of()), List.of(), false, connections);
     }
 
     /** Replaces a component of a host's {@link MemberStorage}. */

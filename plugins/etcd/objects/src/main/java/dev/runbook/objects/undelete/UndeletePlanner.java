@@ -1,5 +1,6 @@
 package dev.runbook.objects.undelete;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.history.InferredHistory;
 import dev.runbook.objects.search.SnapshotHistory;
@@ -57,7 +58,9 @@ public record UndeletePlanner(
             throw new UndeleteException(
                     "no backup contains " + describeSelection() + " in a restorable state (backups searched: "
                             + history.size() + ")",
-                    "run `runbook history NAME --from STORE` to search the backups for a part of the name");
+                    "run "
+                            + SuggestedCommand.of("history", "NAME", "--from", "STORE")
+                                    .inBackticks() + " to search the backups for a part of the name");
         }
         return newest;
     }

@@ -3,6 +3,7 @@ package dev.runbook.steps.certificates;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
@@ -132,8 +133,11 @@ public final class RenewCertificatesStep extends ControlPlaneStep<RenewCertifica
                     "no-such-file",
                     "the `except` parameter lists paths that are not a certificate file on any host: "
                             + String.join(", ", unknown),
-                    "specify the path as printed by `runbook doctor -i INVENTORY --certificates`, which"
-                            + " resolves symbolic links"));
+                    "specify the path as printed by "
+                            + SuggestedCommand.of("doctor")
+                                    .withInventory()
+                                    .with("--certificates")
+                                    .inBackticks() + ", which resolves symbolic links"));
         }
         var now = context.run().planned();
         var all = context.cluster().forSteps().certificates().stream()

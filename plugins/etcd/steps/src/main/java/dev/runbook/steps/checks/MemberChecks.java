@@ -3,6 +3,7 @@ package dev.runbook.steps.checks;
 import static dev.runbook.api.model.UrlHostFormatter.parseAddress;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.facts.CertificateFacts;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.EtcdctlHints;
@@ -175,9 +176,11 @@ final class MemberChecks {
                                     + clusters.stream()
                                             .map(ObservedEtcdCluster::toString)
                                             .collect(Collectors.joining("; ")),
-                            "if one host was restored separately, run `runbook apply rejoin -i INVENTORY -e"
-                                    + " member=HOST`; a restore combines all members into one cluster that contains"
-                                    + " only the snapshot data")
+                            "if one host was restored separately, run "
+                                    + SuggestedCommand.apply("rejoin")
+                                            .withInputs("member=HOST")
+                                            .inBackticks()
+                                    + "; a restore combines all members into one cluster that contains only the snapshot data")
                     .asWarning());
         }
         return problems;

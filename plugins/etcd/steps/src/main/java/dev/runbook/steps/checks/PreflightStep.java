@@ -1,6 +1,7 @@
 package dev.runbook.steps.checks;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
@@ -263,8 +264,9 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
                         certificate.path()
                                 + (certificate.notAfter().isBefore(now) ? " expired at " : " expires at ")
                                 + certificate.notAfter(),
-                        "renew the certificate first (`runbook apply renew-certificates -i INVENTORY`), because etcd"
-                                + " members and API servers cannot start with an expired certificate"))
+                        "renew the certificate first ("
+                                + SuggestedCommand.apply("renew-certificates").inBackticks()
+                                + "), because etcd members and API servers cannot start with an expired certificate"))
                 .toList();
     }
 
@@ -430,8 +432,9 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
         var runs = context.run().artifacts().getParent();
         return runs != null && snapshot.path().normalize().startsWith(runs)
                 ? "grow the file system, or free up disk space. Do not delete a directory that contains ONLY-COPY"
-                : "grow the file system, or free up disk space (`runbook runs clean --keep 0` removes the files"
-                        + " retained by finished runs, but never the only copy of replaced data)";
+                : "grow the file system, or free up disk space ("
+                        + SuggestedCommand.of("runs", "clean", "--keep", "0").inBackticks()
+                        + " removes the files retained by finished runs, but never the only copy of replaced data)";
     }
 
     private static String formatMebibytes(long bytes) {
@@ -503,9 +506,10 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
                         + EtcdMetric.formatValueWithUnit((double) quota.getAsLong())
                         + (member.flags().containsKey("quota-backend-bytes") ? "" : " (the etcd default)")
                         + (tooSmall ? ", so etcd would" : ", so etcd may soon") + " reject every write with NOSPACE",
-                "increase the quota first: if all members are up, run `runbook apply make-room -i INVENTORY -e"
-                        + " quota_mib="
-                        + enoughMib + "`; otherwise set --quota-backend-bytes=" + (enoughMib << 20)
+                "increase the quota first: if all members are up, run "
+                        + SuggestedCommand.apply("make-room")
+                                .withInputs("quota_mib=" + enoughMib)
+                                .inBackticks() + "; otherwise set --quota-backend-bytes=" + (enoughMib << 20)
                         + " in every member's configuration"
                         + (enoughMib << 20 > BackendQuota.RECOMMENDED_MAXIMUM
                                 ? " (etcd recommends at most 8 GiB)"

@@ -3,6 +3,7 @@ package dev.runbook.steps.controlplane;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.RawStepParameter;
@@ -98,8 +99,8 @@ public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.
         var diffs = edit.fileDiffs();
         var notes = diffs.isEmpty()
                 ? List.<String>of()
-                : List.of("members on unreachable hosts are removed from --etcd-servers; `runbook apply rejoin` adds"
-                        + " them again");
+                : List.of("members on unreachable hosts are removed from --etcd-servers; "
+                        + SuggestedCommand.of("apply", "rejoin").inBackticks() + " adds them again");
         return StepPlan.PlannedActions.builder()
                 .actions(actions.toList())
                 .notes(notes)

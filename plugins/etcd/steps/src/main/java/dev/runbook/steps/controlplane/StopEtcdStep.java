@@ -4,6 +4,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
@@ -60,9 +61,10 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
                     context,
                     "no etcd member is configured on this host: found neither a static pod manifest nor"
                             + " etcd.service",
-                    "run `runbook runs` to check whether an earlier run moved the etcd manifest out of the"
-                            + " manifest directory; if so, roll back that run. If the host never had a member,"
-                            + " remove it from the hosts of this step"));
+                    "run " + SuggestedCommand.of("runs").inBackticks()
+                            + " to check whether an earlier run moved the etcd manifest out of the manifest directory;"
+                            + " if so, roll back that run. If the host never had a member, remove it from the hosts of"
+                            + " this step"));
         }
         if (context.site().host(context.host()).isPresent()
                 && !context.predictedHostState().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)

@@ -3,6 +3,7 @@ package dev.runbook.steps.maintenance;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.StepExecutionRole;
@@ -148,8 +149,8 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
                     "free up disk space or grow the file system"
                             + (parameters.inUse() > 0
                                     ? ""
-                                    : "; `runbook apply make-room -i INVENTORY` needs less space if most of the data"
-                                            + " is history"));
+                                    : "; " + SuggestedCommand.apply("make-room").inBackticks()
+                                            + " needs less space if most of the data is history"));
             return StepPlan.PlanningFailure.createFailure(DefragTempFileCheck.addLeftoverDetails(noSpace, host, data));
         }
         long seconds = Math.ceilDiv(written, DISK_BYTES_PER_SECOND);

@@ -2,8 +2,8 @@ package dev.runbook.steps.restore;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.TransferAction;
-import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
@@ -241,8 +241,9 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                 notes.add("the write-ahead log is corrupted after the last readable entry; any later entries are lost");
             }
             if (best.ownData() && best.data().revision().isPresent()) {
-                notes.add("the data is at " + best.toSource().describeRevision()
-                        + "; `runbook doctor --backups STORE` shows whether a backup is newer");
+                notes.add("the data is at " + best.toSource().describeRevision() + "; "
+                        + SuggestedCommand.of("doctor", "--backups", "STORE").inBackticks()
+                        + " shows whether a backup is newer");
             }
             return notes;
         }
@@ -344,10 +345,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
         }
 
         private String formatCommand(String runbook, List<String> inputs) {
-            var quoted = inputs.stream()
-                    .map(input -> CommandText.formatCommandLine(List.of(input)))
-                    .toArray(String[]::new);
-            return "  " + SuggestedCommands.formatApplyCommandLine(context.cluster(), runbook, quoted);
+            return "  " + SuggestedCommands.buildApplyCommand(context.cluster(), runbook, inputs);
         }
 
         private List<Action> planDatabaseCopy() {
@@ -524,9 +522,12 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                 return List.of(Problem.onCommandLine(
                         "etcd-has-quorum",
                         "etcd has a leader (member " + leader.get() + "), so its data does not need to be recovered",
-                        "save a snapshot with `runbook apply backup -i INVENTORY -e to=backup.db`; if this is a"
-                                + " new cluster on wiped disks, specify the host and directory of the old data with -e"
-                                + " data=HOST:/var/lib/etcd"));
+                        "save a snapshot with "
+                                + SuggestedCommand.apply("backup")
+                                        .withInputs("to=backup.db")
+                                        .inBackticks()
+                                + "; if this is a new cluster on wiped disks, specify the host and directory of the old"
+                                + " data with -e data=HOST:/var/lib/etcd"));
             }
             if (filterCandidateDataDirectories(parameters).findAny().isEmpty()) {
                 return List.of(Problem.onCommandLine(

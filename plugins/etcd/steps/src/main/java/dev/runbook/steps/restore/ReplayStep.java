@@ -4,6 +4,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
@@ -119,7 +120,8 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                 "wrong-value",
                 "the point in time must be a revision, a time with an offset, or `latest`, not \"" + parameters.point()
                         + "\"",
-                "write a time as 2026-03-01T03:12:40Z or 2026-03-01T04:12:40+01:00. `runbook history -i INVENTORY`"
+                "write a time as 2026-03-01T03:12:40Z or 2026-03-01T04:12:40+01:00. "
+                        + SuggestedCommand.of("history").withInventory().inBackticks()
                         + " shows the reachable times and revisions");
     }
 

@@ -4,6 +4,7 @@ import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.controlplane.action.EtcdDataAction;
 import dev.runbook.controlplane.facts.MemberConfigSource;
@@ -282,7 +283,9 @@ final class RestorePlanner {
                         "keep etcd and the API server on " + names
                                 + " stopped or isolated; when the host is up again, run "
                                 + missing.stream()
-                                        .map(host -> "`runbook apply rejoin -i INVENTORY -e member=" + host + "`")
+                                        .map(host -> SuggestedCommand.apply("rejoin")
+                                                .withInputs("member=" + host)
+                                                .inBackticks())
                                         .collect(Collectors.joining(", then ")))
                 .asWarning());
         int before = context.cluster().hostsInGroup("etcd").size();

@@ -5,6 +5,7 @@ import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.controlplane.action.ContainerAction.StopContainers;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
@@ -78,8 +79,11 @@ public record MemberWithOutdatedVersion(
                 "member-version",
                 "the member is down: it is configured with etcd " + configured + ", but the other members run "
                         + cluster,
-                "upgrade the member with `runbook apply upgrade-etcd -i INVENTORY -e version=" + cluster
-                        + (member.image().isPresent() ? "" : " -e binaries=DIRECTORY") + "`");
+                "upgrade the member with "
+                        + SuggestedCommand.apply("upgrade-etcd")
+                                .withInputs("version=" + cluster)
+                                .withInputs(member.image().isPresent() ? List.of() : List.of("binaries=DIRECTORY"))
+                                .inBackticks());
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.runbook.steps.shared;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.etcd.copies.DataFingerprint;
 import dev.runbook.etcd.copies.DataRelation;
@@ -99,7 +100,8 @@ public record DataConflict(Directory directory, DataFingerprint others) {
         return Problem.onCommandLine(
                 CODE,
                 "the cluster may lack writes that " + directory.host() + " has: " + describe(),
-                "do not start the member on " + directory.host() + ". `runbook doctor -i INVENTORY` shows how to keep"
-                        + " either side. To continue without those writes, pass -e allow=" + CODE);
+                "do not start the member on " + directory.host() + ". "
+                        + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                        + " shows how to keep either side. To continue without those writes, pass -e allow=" + CODE);
     }
 }

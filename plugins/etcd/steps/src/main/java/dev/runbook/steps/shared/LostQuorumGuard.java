@@ -1,6 +1,7 @@
 package dev.runbook.steps.shared;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cluster.facts.ReplayFacts;
 import dev.runbook.controlplane.action.VerifyLogUnchangedAction;
 import dev.runbook.controlplane.facts.ClusterFacts;
@@ -46,11 +47,11 @@ public final class LostQuorumGuard {
                         && !hasLeader(before)
                         && restore.steps().stream()
                                 .anyMatch(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
-                ? Optional.of(
-                        Problem.onCommandLine(
-                                ReplayFacts.SERVING_CODE,
-                                "the cluster regained quorum after its data was read, so the new snapshot may lack acknowledged writes",
-                                "run `runbook doctor -i INVENTORY`. If a recovery is still needed, stop etcd on every member and repeat the command"))
+                ? Optional.of(Problem.onCommandLine(
+                        ReplayFacts.SERVING_CODE,
+                        "the cluster regained quorum after its data was read, so the new snapshot may lack acknowledged writes",
+                        "run " + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                                + ". If a recovery is still needed, stop etcd on every member and repeat the command"))
                 : Optional.empty();
     }
 

@@ -2,6 +2,7 @@ package dev.runbook.steps.shared;
 
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberDataOnDisk;
@@ -199,7 +200,9 @@ public sealed interface RecoverySource {
                                     "newer-data-exists",
                                     "run " + run + " replaced the members' data and did not finish. The last writes of"
                                             + " clients are in " + host.host() + ":" + copy.folder(),
-                                    "to get that data back, run `runbook rollback " + run + "` first")
+                                    "to get that data back, run "
+                                            + SuggestedCommand.of("rollback", run)
+                                                    .inBackticks() + " first")
                             .asWarning();
                 }))
                 .findFirst();

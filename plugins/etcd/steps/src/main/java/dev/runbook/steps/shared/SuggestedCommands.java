@@ -1,5 +1,6 @@
 package dev.runbook.steps.shared;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult.ClusterMember;
@@ -17,19 +18,12 @@ public final class SuggestedCommands {
      * @param inputs the runbook inputs, such as {@code member=cp3}
      */
     public static String formatApplyCommand(ClusterFacts cluster, String runbook, String... inputs) {
-        return "`" + formatApplyCommandLine(cluster, runbook, inputs) + "`";
+        return buildApplyCommand(cluster, runbook, List.of(inputs)).inBackticks();
     }
 
-    /** Returns the command of {@link #formatApplyCommand} without backticks, for a line of its own. */
-    public static String formatApplyCommandLine(ClusterFacts cluster, String runbook, String... inputs) {
-        var command = new StringBuilder("runbook apply " + runbook + " -i INVENTORY");
-        for (var input : inputs) {
-            command.append(" -e ").append(input);
-        }
-        if (!cluster.unreachable().isEmpty()) {
-            command.append(" --unreachable ").append(String.join(",", new TreeSet<>(cluster.unreachable())));
-        }
-        return command.toString();
+    /** Returns the command that {@link #formatApplyCommand} formats. */
+    public static SuggestedCommand buildApplyCommand(ClusterFacts cluster, String runbook, List<String> inputs) {
+        return SuggestedCommand.apply(runbook).withInputs(inputs).withUnreachable(new TreeSet<>(cluster.unreachable()));
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
@@ -89,8 +90,8 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
             TargetEtcdVersion.of(version, image);
             retainedBy = retainedBy.filter(run -> !run.isEmpty());
             if (retainedBy.filter(run -> !RunIdentity.isValidRunId(run)).isPresent()) {
-                throw new IllegalArgumentException(
-                        "`retained_by` must be a run ID as listed by `runbook runs`, not " + retainedBy.get());
+                throw new IllegalArgumentException("`retained_by` must be a run ID as listed by "
+                        + SuggestedCommand.of("runs").inBackticks() + ", not " + retainedBy.get());
             }
         }
 

@@ -6,6 +6,7 @@ import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.RunIdentity;
@@ -186,9 +187,10 @@ public final class StageManifestsStep extends ControlPlaneStep<StageManifestsSte
         return context.createPlanningFailure(
                 "no-earlier-manifests",
                 reason,
-                "specify a backup that `runbook apply backup-offsite` created before the upgrade (see `runbook"
-                        + " backups list STORE`). After `kubeadm upgrade`, you can pass -e manifests=kubeadm. To"
-                        + " revert only etcd, pass -e version=VERSION");
+                "specify a backup that "
+                        + SuggestedCommand.of("apply", "backup-offsite").inBackticks()
+                        + " created before the upgrade (see `runbook backups list STORE`). After `kubeadm"
+                        + " upgrade`, you can pass -e manifests=kubeadm. To revert only etcd, pass -e version=VERSION");
     }
 
     private PreviousManifests loadPreUpgradeManifests(

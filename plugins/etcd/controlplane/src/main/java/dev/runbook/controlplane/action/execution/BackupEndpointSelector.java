@@ -1,5 +1,6 @@
 package dev.runbook.controlplane.action.execution;
 
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.EtcdMemberClient.MemberStatusReport;
 import dev.runbook.controlplane.client.MemberComparison;
@@ -113,10 +114,12 @@ public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.
         if (Collections.disjoint(majority, selectable)) {
             throw new NoSuitableMemberException(
                     difference + "; no specified member belongs to a majority",
-                    "run `runbook doctor` to find the member with the wrong data");
+                    "run " + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                            + " to find the member with the wrong data");
         }
-        warnings.add("warning: " + difference
-                + ". The backup is taken from a member that agrees with the majority. Run `runbook doctor`");
+        warnings.add(
+                "warning: " + difference + ". The backup is taken from a member that agrees with the majority. Run "
+                        + SuggestedCommand.of("doctor").withInventory().inBackticks());
         return majority;
     }
 

@@ -9,6 +9,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.action.AdvanceRaftIndexAction;
 import dev.runbook.controlplane.action.BackupAction;
 import dev.runbook.controlplane.action.EncryptionAction;
@@ -169,7 +170,10 @@ final class ControllerTasks {
                 ? new ActionResult.SuccessResult(watch.elapsed())
                 : ActionResultParser.createFailedResult(
                         "the write-ahead log in " + action.directory()
-                                + " has changed since the plan was created, so the cluster regained quorum and may have acknowledged writes. Run `runbook doctor`. If a recovery is still needed, stop etcd on every member and create a new plan",
+                                + " has changed since the plan was created, so the cluster regained quorum and may have"
+                                + " acknowledged writes. Run "
+                                + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                                + ". If a recovery is still needed, stop etcd on every member and create a new plan",
                         watch);
     }
 

@@ -1,6 +1,7 @@
 package dev.runbook.controlplane.action.execution;
 
 import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.model.EtcdAlarms;
@@ -116,8 +117,10 @@ final class LeaseRenewalCheck {
             return new ProbeResult.ProbeSuccess();
         }
         var hint = required.isEmpty()
-                ? "if a kubelet's certificate has expired, add its host to the inventory group kube_node and run"
-                        + " `runbook apply renew-certificates -i INVENTORY -e within_days=1`"
+                ? "if a kubelet's certificate has expired, add its host to the inventory group kube_node and run "
+                        + SuggestedCommand.apply("renew-certificates")
+                                .withInputs("within_days=1")
+                                .inBackticks()
                 : "check `journalctl -u kubelet` on the disconnected nodes";
         return new ProbeResult.ProbeFailure(
                 "these nodes cannot reach the API server: " + String.join(", ", disconnected) + "; " + hint);

@@ -2,6 +2,7 @@ package dev.runbook.controlplane.action.execution;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberComparison;
@@ -131,8 +132,8 @@ public record MemberProbes(MemberConnector members) {
                 : MemberComparison.NONE;
         if (compared.hasDiverged()) {
             return new ProbeResult.ProbeFailure(
-                    "the members' KV hashes differ: " + String.join("; ", compared.describe())
-                            + ". Run `runbook doctor -i INVENTORY`",
+                    "the members' KV hashes differ: " + String.join("; ", compared.describe()) + ". Run "
+                            + SuggestedCommand.of("doctor").withInventory().inBackticks(),
                     isFinal);
         }
         if (!compared.failures().isEmpty()) {

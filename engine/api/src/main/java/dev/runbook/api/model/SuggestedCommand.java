@@ -1,0 +1,210 @@
+package dev.runbook.api.model;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * An immutable {@code runbook} command that a message suggests. The command is formatted with the plugins, the
+ * inventories and the connection options of the current {@link Invocation}, so that it works as printed.
+ *
+ * {@snippet :
+ * var hint = "run " + SuggestedCommand.apply("rejoin").withInputs("member=" + host).inBackticks();
+ * }
+ *
+ * <p>Pass each argument separately and without shell quotes. Never pass a secret. Do not keep the formatted text in a
+ * constant, because a class can be initialized before the command line is parsed.
+ */
+public final class SuggestedCommand {
+    private static final Set<String> CONNECTING_COMMANDS =
+            Set.of("apply", "resume", "rollback", "revert", "unlock", "doctor", "history", "undelete", "facts");
+
+    /**
+     * The options of a command line that suggested commands repeat.
+     *
+     * @param plugins the paths of the jars that {@code --plugin} names
+     * @param inventories the values of {@code -i}. Without any, commands show the placeholder {@code INVENTORY}.
+     * @param connectionArguments arguments such as {@code --known-hosts} and its value, without secrets
+     */
+    public record Invocation(List<String> plugins, List<String> inventories, List<String> connectionArguments) {
+        /** The invocation without options. */
+        public static final Invocation NONE = new Invocation(List.of(), List.of(), List.of());
+
+        private static final AtomicReference<Optional<Invocation>> INSTALLED = new AtomicReference<>(Optional.empty());
+
+        public Invocation {
+            plugins = List.copyOf(plugins);
+            inventories = List.copyOf(inventories);
+            connectionArguments = List.copyOf(connectionArguments);
+        }
+
+        /** Returns the invocation of this process, which has no options if the engine runs without a command line. */
+        public static Invocation current() {
+            return INSTALLED.get().orElse(NONE);
+        }
+
+        /** Sets the invocation of this process. Plugins must not call this method. */
+        public static void install(Invocation invocation) {
+            INSTALLED.set(Optional.of(invocation));
+        }
+
+        /** Supplies the inventories of a run if the installed invocation has none. Plugins must not call this method. */
+        public static void installDefaultInventories(List<String> paths) {
+            INSTALLED.updateAndGet(installed -> installed.map(given -> given.inventories.isEmpty()
+                    ? new Invocation(given.plugins, paths, given.connectionArguments)
+                    : given));
+        }
+
+        private List<String> inventoryArguments() {
+            return repeatOption("-i", inventories.isEmpty() ? List.of("INVENTORY") : inventories);
+        }
+    }
+
+    private sealed interface Part {}
+
+    private record Argument(String text) implements Part {}
+
+    /** The position of options that the invocation supplies. */
+    private enum Inherited implements Part {
+        INVENTORIES,
+        CONNECTION_OPTIONS
+    }
+
+    private final List<Part> parts;
+
+    private SuggestedCommand(List<Part> parts) {
+        this.parts = List.copyOf(parts);
+    }
+
+    /** Returns the command with the given arguments after the program name, as in {@code of("resume", run)}. */
+    public static SuggestedCommand of(String... arguments) {
+        return of(List.of(arguments));
+    }
+
+    /** Returns the command with the given arguments after the program name. */
+    public static SuggestedCommand of(List<String> arguments) {
+        return new SuggestedCommand(List.of()).with(arguments);
+    }
+
+    /** Returns the command that applies a runbook to the inventories of the invocation. */
+    public static SuggestedCommand apply(String runbook) {
+        return of("apply", runbook).withInventory();
+    }
+
+    /** Appends arguments. */
+    public SuggestedCommand with(String... arguments) {
+        return with(List.of(arguments));
+    }
+
+    /** Appends arguments. */
+    public SuggestedCommand with(List<String> arguments) {
+        return append(arguments.stream().map(Argument::new).toList());
+    }
+
+    /** Appends {@code -e} for each input, such as {@code member=cp3}. */
+    public SuggestedCommand withInputs(String... inputs) {
+        return withInputs(List.of(inputs));
+    }
+
+    /** Appends {@code -e} for each input, such as {@code member=cp3}. */
+    public SuggestedCommand withInputs(List<String> inputs) {
+        return with(repeatOption("-e", inputs));
+    }
+
+    /** Appends {@code --unreachable}, unless there are no hosts. */
+    public SuggestedCommand withUnreachable(Collection<String> hosts) {
+        return hosts.isEmpty() ? this : with("--unreachable", String.join(",", hosts));
+    }
+
+    /** Appends {@code -i} for each inventory of the invocation. */
+    public SuggestedCommand withInventory() {
+        return append(List.of(Inherited.INVENTORIES));
+    }
+
+    /** Appends {@code -i} for each path, for a command that needs other inventories than those of the invocation. */
+    public SuggestedCommand withInventories(List<String> paths) {
+        return with(repeatOption("-i", paths));
+    }
+
+    /** Appends the connection options of the invocation. By default, a command that connects has them at its end. */
+    public SuggestedCommand withConnectionOptions() {
+        return append(List.of(Inherited.CONNECTION_OPTIONS));
+    }
+
+    /** Returns the command line for a POSIX shell, with the options of the given invocation. */
+    public String format(Invocation invocation) {
+        var arguments = new ArrayList<String>();
+        for (var part : parts) {
+            switch (part) {
+                case Argument(var text) -> arguments.add(text);
+                case Inherited.INVENTORIES -> arguments.addAll(invocation.inventoryArguments());
+                case Inherited.CONNECTION_OPTIONS -> arguments.addAll(invocation.connectionArguments());
+            }
+        }
+        if (isConnecting(arguments) && !parts.contains(Inherited.CONNECTION_OPTIONS)) {
+            arguments.addAll(invocation.connectionArguments());
+        }
+        arguments.addAll(0, repeatOption("--plugin", invocation.plugins()));
+        arguments.addFirst("runbook");
+        return CommandText.formatCommandLine(arguments);
+    }
+
+    /** Returns the command line for the current invocation. */
+    @Override
+    public String toString() {
+        return format(Invocation.current());
+    }
+
+    /** Returns the command line for the current invocation in backticks, for use in a sentence. */
+    public String inBackticks() {
+        return "`" + this + "`";
+    }
+
+    /** Returns the options that make a command read the journal on a host, for a hint that says to add them. */
+    public static String formatFromNodeOptions(String host) {
+        var arguments = new ArrayList<>(List.of("--from-node", host));
+        arguments.addAll(Invocation.current().inventoryArguments());
+        return CommandText.formatCommandLine(arguments);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof SuggestedCommand command && parts.equals(command.parts);
+    }
+
+    @Override
+    public int hashCode() {
+        return parts.hashCode();
+    }
+
+    private SuggestedCommand append(List<? extends Part> more) {
+        var all = new ArrayList<>(parts);
+        all.addAll(more);
+        return new SuggestedCommand(all);
+    }
+
+    private static boolean isConnecting(List<String> arguments) {
+        if (arguments.size() < 2) {
+            return false;
+        }
+        var command = arguments.getFirst();
+        var next = arguments.get(1);
+        return CONNECTING_COMMANDS.contains(command)
+                || (command.equals("plan") && !next.equals("show"))
+                || (command.equals("snapshot") && arguments.contains("--live"))
+                || (command.equals("inventory") && next.equals("discover"))
+                || (command.equals("runs") && (next.equals("clean") || arguments.contains("--from-node")));
+    }
+
+    private static List<String> repeatOption(String option, List<String> values) {
+        var arguments = new ArrayList<String>();
+        for (var value : values) {
+            arguments.add(option);
+            arguments.add(value);
+        }
+        return arguments;
+    }
+}
