@@ -99,6 +99,12 @@ public record Backup(
                 .findFirst();
     }
 
+    /** Returns the name of this backup as the manifest of a part has it. The files of a host are named without a revision. */
+    BackupName findNameInManifestOf(String partName) {
+        var withRevision = resolveObjectName(name.baseName() + "." + partName + ".json");
+        return objects.stream().anyMatch(object -> object.name().equals(withRevision)) ? name : name.withoutRevision();
+    }
+
     String resolveObjectName(String fileName) {
         return directory.isEmpty() ? fileName : directory + "/" + fileName;
     }

@@ -215,7 +215,8 @@ public final class BackupFetcher {
         if (part.findProblem().isPresent() && !part.isUntrusted()) {
             throw createUnusablePartError(backup, part);
         }
-        var name = backup.resolveObjectName(stem + "." + partName + ".json");
+        var writtenAs = backup.findNameInManifestOf(partName);
+        var name = backup.resolveObjectName(writtenAs.baseName() + "." + partName + ".json");
         var json = BackupCatalog.readMetadataObject(store, name);
         var signature = part.signed()
                 ? Optional.of(new String(BackupCatalog.readMetadataObject(store, name + ".sig"), UTF_8))
@@ -226,7 +227,7 @@ public final class BackupFetcher {
         if (part.isUntrusted()) {
             throw createUnusablePartError(backup, part);
         }
-        var manifest = switch (BackupPart.parseManifest(json, backup.name(), partName)) {
+        var manifest = switch (BackupPart.parseManifest(json, writtenAs, partName)) {
             case ManifestState.ParsedManifest(var read) -> read;
             case ManifestState.UnreadableManifest(var reason) ->
                 throw createCorruptionError(name, "the manifest cannot be read: " + reason);

@@ -65,6 +65,22 @@ class BackupsInStoreTest {
                 .isDirectoryNotContaining(file -> String.valueOf(file).contains("other"));
     }
 
+    /** In S3, only the manifest of the snapshot is written late enough to have the revision in its name. */
+    @Test
+    void joinsObjectsThatWereNamedBeforeRevisionWasKnown() throws Exception {
+        var planned = NEW.withoutRevision();
+        samples.addFiles(planned);
+        samples.publish(SampleBackups.manifest(NEW, samples.putSnapshot(planned), samples.snapshotContent(0)));
+        samples.publish("prod-20261218T120000Z.db", "a snapshot that another tool wrote".getBytes(UTF_8));
+
+        var backup = find(new BackupSelector.BackupNameSelector(planned, "db"));
+
+        assertThat(backup).isEqualTo(find(new BackupSelector.LatestBackupSelector(false)));
+        assertThat(backup.name()).isEqualTo(NEW);
+        assertThat(backup.objects()).hasSize(4);
+        assertThat(verify(backup).result()).contains("snapshot are intact", "the files of 1 host are intact");
+    }
+
     /** The manifest is signed with the real ssh-keygen binary. */
     @Test
     void trustsOnlySignedAndUnmodifiedManifest() throws Exception {
