@@ -88,7 +88,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
 
     /**
      * Locks the hosts, checks that they still match the plan, and executes the steps. If a step fails before the run's
-     * commit step, rolls back every host. Afterwards, removes the files of the oldest runs of the same runbook.
+     * commit step, rolls back every host. Afterwards, removes the files of the runs that have expired.
      */
     public RunResult apply(PlanResult.PreparedPlan prepared, RunListener listener) throws UsageException, IOException {
         RunSecrets.of(prepared.plan(), prepared.call()).distribute(prepared.secrets(), prepared.fleet());

@@ -5,83 +5,181 @@ import dev.runbook.api.model.Sha256;
 import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.reports.RunHistoryFormatter;
 import dev.runbook.runtime.execute.RetainedDirectoryFinder;
-import dev.runbook.runtime.execute.RevertPlanBuilder;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.StepState;
 import dev.runbook.runtime.plan.Plan;
 import dev.runbook.transport.NodeSet;
+import dev.runbook.transport.RetentionRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Limits the number of finished runs whose files are kept. When a run ends, it joins a series on each host and on the
- * controller, and the oldest runs of that series are removed. A run that is unfinished or holds the only copy of data
- * never joins a series. A run that has changed nothing leaves nothing on the hosts.
+ * controller. A series has the runs that left the same kinds of change, and {@link SeriesEntry} decides which of them
+ * expire. A run that is unfinished or holds the only copy of data never expires. A run that has changed nothing leaves
+ * nothing on the hosts.
  *
  * <p>Each host keeps its own record of the series, so the limit also holds if every run has a new state directory, as
  * in a CI job.
  */
 record RunRetention(Catalog catalog, RunStore store, Clock clock) {
-    /** The number of runs that are kept in each series. Helm and Deployments keep the same number of revisions. */
-    static final int RUNS_TO_KEEP = 10;
+    /** The subject of the runs that are related to all others in their series. */
+    private static final String WHOLE_SERIES = "series";
 
-    private static final Pattern ENTRY = Pattern.compile("(\\S+) (\\S+) (\\d{1,18}) (\\d{1,15})\n");
-
-    /**
-     * The controller's record of a finished run.
-     *
-     * @param target identifies the runbook and its hosts
-     * @param position increases with each run of the series, regardless of the clock
-     */
-    private record Entry(String run, String target, String series, long position, Instant ended) {}
+    private interface HostTask {
+        void run(String host) throws NodeUnreachableException;
+    }
 
     /** Removes the runs that the given run has pushed out of its series. Failures are only reported as notices. */
     void removeExpiredRuns(RunResult result, List<RunEvent> events, NodeSet fleet, Consumer<String> notices) {
         try {
             var run = PreviousRun.of(result.run(), events);
             // The journal is needed to release a lock that remains on a host.
-            if (run.hasEnded() && !run.holdsOnlyCopy() && result.lockedHosts().isEmpty()) {
-                removeOnHosts(run, fleet, notices);
-                removeOnController(run);
+            if (!run.hasEnded() || run.holdsOnlyCopy() || !result.lockedHosts().isEmpty()) {
+                return;
+            }
+            if (isUnchanged(run)) {
+                runOnHosts(
+                        fleet.nodes().keySet(),
+                        notices,
+                        host -> fleet.node(host)
+                                .deleteRetainedDirectories(
+                                        run.runId(), listDirectories(run, host), /* named= */ false));
+                addOnController(run, new RunFootprint());
+            } else {
+                addEverywhere(run, fleet, notices);
             }
         } catch (IOException | UsageException e) {
             notices.accept("cannot remove the files of old runs from this machine: " + e.getMessage());
         }
     }
 
-    /**
-     * Returns the name of a run's series. Runs that failed or changed nothing must not push out successful runs, and
-     * runs without a backup must not push out backups.
-     */
-    private String nameSeries(PreviousRun run) {
-        return hash(withoutRevertedRun(run.startEvent().runbook()))
-                + (isUnchanged(run) ? "-unchanged" : hasSucceeded(run) ? "-succeeded" : "-failed")
-                + findBackupKind(run).map(kind -> "-" + kind).orElse("");
+    private void addEverywhere(PreviousRun run, NodeSet fleet, Consumer<String> notices)
+            throws IOException, UsageException {
+        var overall = new RunFootprint();
+        var changed = new HashMap<String, RunFootprint>();
+        if (!hasEndedAs(run, RunEvent.ExitState.ROLLED_BACK)) {
+            for (var host : run.startEvent().hosts()) {
+                var footprint = new RunFootprint();
+                footprint.addActions(run, host);
+                if (!footprint.isEmpty()) {
+                    changed.put(host, footprint);
+                    overall.addHost(host, footprint);
+                }
+            }
+        }
+        var records = new ConcurrentHashMap<String, RetentionRecords>();
+        runOnHosts(fleet.nodes().keySet(), notices, host -> {
+            if (fleet.node(host).hasPersistentLockAndJournal()) {
+                var series = nameSeriesOnHost(run, host, changed, overall);
+                records.put(host, fleet.node(host).readRetentionRecords(run.runId(), series));
+            }
+        });
+        changed.forEach((host, footprint) -> {
+            footprint.addPaths(records.getOrDefault(host, RetentionRecords.NONE));
+            overall.addPaths(records.getOrDefault(host, RetentionRecords.NONE));
+        });
+        runOnHosts(records.keySet(), notices, host -> {
+            var earlier = new ArrayList<SeriesEntry>();
+            records.getOrDefault(host, RetentionRecords.NONE)
+                    .entries()
+                    .forEach((id, line) -> SeriesEntry.parse(id, line).ifPresent(earlier::add));
+            var entry = createEntry(
+                    run,
+                    nameSeriesOnHost(run, host, changed, overall),
+                    changed.getOrDefault(host, overall),
+                    WHOLE_SERIES,
+                    earlier);
+            fleet.node(host)
+                    .addToSeries(
+                            run.runId(), entry.format(), listDirectories(run, host), entry.findExpiredRuns(earlier));
+        });
+        // The journal says where the data went, and `runs clean` needs the journal to remove the data.
+        if (records.values().stream().noneMatch(RetentionRecords::holdsMovedData)) {
+            addOnController(run, overall);
+        }
     }
 
-    private static boolean hasSucceeded(PreviousRun run) {
-        return RunHistoryFormatter.findFinalRunState(run.events()).equals(Optional.of(RunEvent.ExitState.SUCCEEDED));
+    private static void runOnHosts(Set<String> hosts, Consumer<String> notices, HostTask task) {
+        NodeSet.runInParallel(hosts, host -> {
+                    try {
+                        task.run(host);
+                        return Optional.<String>empty();
+                    } catch (NodeUnreachableException e) {
+                        return Optional.of("cannot remove the files of old runs: " + e.formatMessageWithHost(host));
+                    }
+                })
+                .values()
+                .forEach(failure -> failure.ifPresent(notices));
+    }
+
+    private static List<String> listDirectories(PreviousRun run, String host) {
+        return RetainedDirectoryFinder.findRetainedDirectories(run.events()).getOrDefault(host, List.of());
+    }
+
+    /** A host keeps the journal of a run that changed only other hosts, because a revert from another machine reads it. */
+    private String nameSeriesOnHost(
+            PreviousRun run, String host, Map<String, RunFootprint> changed, RunFootprint overall) {
+        return nameSeries(run, changed.getOrDefault(host, overall)) + (changed.containsKey(host) ? "" : "-journal");
+    }
+
+    /** Failed runs must not push out successful runs, and only backups by the same runbook may push out a backup. */
+    private String nameSeries(PreviousRun run, RunFootprint footprint) {
+        var backup =
+                findBackupKind(run).map(kind -> kind + " " + run.startEvent().runbook());
+        var outcome =
+                isUnchanged(run) ? "unchanged" : hasEndedAs(run, RunEvent.ExitState.SUCCEEDED) ? "succeeded" : "failed";
+        return hash(footprint.kinds() + backup.orElse("")) + "-" + outcome;
+    }
+
+    /** Creates the newest entry of a series. A run with an empty footprint gets {@code defaultSubject}. */
+    private SeriesEntry createEntry(
+            PreviousRun run, String series, RunFootprint footprint, String defaultSubject, List<SeriesEntry> earlier) {
+        var subjects = new HashSet<>(footprint.subjects());
+        subjects.add(describeSource(run.startEvent().call()));
+        if (footprint.isEmpty()) {
+            subjects.add(defaultSubject);
+        }
+        if (findBackupKind(run).isPresent()) {
+            subjects.add(run.startEvent().runbook());
+        }
+        long position =
+                1 + earlier.stream().mapToLong(SeriesEntry::position).max().orElse(0);
+        return new SeriesEntry(
+                run.runId(), series, position, clock.instant(), hashAll(subjects), hashAll(footprint.originals()));
+    }
+
+    /** Identifies a runbook by its content, which is the same in every checkout. A revert has only the path. */
+    private static String describeSource(RunEvent.RunInvocation call) {
+        return call.runbookSha256().orElse(call.runbookFile())
+                + new TreeSet<>(call.includedSha256().values());
+    }
+
+    private static boolean hasEndedAs(PreviousRun run, RunEvent.ExitState state) {
+        return RunHistoryFormatter.findFinalRunState(run.events()).equals(Optional.of(state));
     }
 
     /** Returns whether a run has succeeded without changing a host or saving anything. */
     private boolean isUnchanged(PreviousRun run) {
-        return hasSucceeded(run)
+        return hasEndedAs(run, RunEvent.ExitState.SUCCEEDED)
                 && findBackupKind(run).isEmpty()
                 && run.state().steps().values().stream().noneMatch(RunRetention::hasChangedOrTransferred);
     }
@@ -101,59 +199,34 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
                 .findFirst();
     }
 
-    private static String nameTarget(String run, String runbook, Collection<String> hosts) {
-        return hash(RunIdentityGenerator.isSimulatedRunId(run) + "\n" + new TreeSet<>(hosts) + "\n"
-                + withoutRevertedRun(runbook));
-    }
-
-    /** All reverts share a series, because a series for each reverted run would never fill up. */
-    private static String withoutRevertedRun(String name) {
-        return name.startsWith(RevertPlanBuilder.NAME_PREFIX) ? RevertPlanBuilder.NAME_PREFIX : name;
+    /** Returns the start of the names of the controller's series for a set of hosts. */
+    private static String nameTarget(String run, Collection<String> hosts) {
+        return hash(RunIdentityGenerator.isSimulatedRunId(run) + "\n" + new TreeSet<>(hosts)) + "-";
     }
 
     private static String hash(String text) {
-        return HexFormat.of().formatHex(Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)), 0, 16);
+        return HexFormat.of().formatHex(Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8)), 0, 8);
     }
 
-    private void removeOnHosts(PreviousRun run, NodeSet fleet, Consumer<String> notices) {
-        var series = nameSeries(run);
-        var directories = RetainedDirectoryFinder.findRetainedDirectories(run.events());
-        boolean unchanged = isUnchanged(run);
-        NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
-                    var node = fleet.node(host);
-                    var retained = directories.getOrDefault(host, List.of());
-                    try {
-                        if (unchanged) {
-                            node.deleteRetainedDirectories(run.runId(), retained, /* named= */ false);
-                        } else if (node.hasPersistentLockAndJournal()) {
-                            node.deleteExpiredRuns(run.runId(), retained, series, RUNS_TO_KEEP);
-                        }
-                        return Optional.<String>empty();
-                    } catch (NodeUnreachableException e) {
-                        return Optional.of("cannot remove the files of old runs: " + e.formatMessageWithHost(host));
-                    }
-                })
-                .values()
-                .forEach(failure -> failure.ifPresent(notices));
+    private static Set<String> hashAll(Collection<String> texts) {
+        return texts.stream().map(RunRetention::hash).collect(Collectors.toSet());
     }
 
-    private void removeOnController(PreviousRun run) throws IOException, UsageException {
+    private void addOnController(PreviousRun run, RunFootprint footprint) throws IOException, UsageException {
         var began = run.startEvent();
-        var target = nameTarget(run.runId(), began.runbook(), began.hosts());
         // Two clusters may have the same host names, and must not push out each other's backups.
-        var series = nameSeries(run)
+        var series = nameTarget(run.runId(), began.hosts())
+                + nameSeries(run, footprint)
                 + (findBackupKind(run).isPresent()
                         ? "-" + hash(began.call().inventories().toString())
                         : "");
-        var earlier = listEntries(target).stream()
-                .filter(entry -> entry.series().equals(series))
-                .sorted(Comparator.comparingLong(Entry::position).reversed())
+        var earlier = listEntries().stream()
+                .filter(entry -> entry.series().equals(series) && !entry.run().equals(run.runId()))
                 .toList();
-        long position = earlier.isEmpty() ? 1 : earlier.getFirst().position() + 1;
-        Files.writeString(
-                store.seriesPath(run.runId()), target + " " + series + " " + position + " " + clock.millis() + "\n");
-        for (var expired : earlier.stream().skip(RUNS_TO_KEEP - 1).toList()) {
-            remove(expired.run());
+        var entry = createEntry(run, series, footprint, began.runbook(), earlier);
+        Files.writeString(store.seriesPath(run.runId()), entry.format() + "\n");
+        for (var expired : entry.findExpiredRuns(earlier)) {
+            remove(expired);
         }
     }
 
@@ -169,37 +242,36 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
     }
 
     /** Returns whether so many runs have ended since a plan was created that the plan's own run may have expired. */
-    boolean mayHaveExpired(Plan plan) throws IOException {
-        return listEntries(nameTarget(plan.run().id(), plan.runbook(), plan.hosts())).stream()
-                .filter(entry -> entry.ended().isAfter(plan.run().planned()))
-                .collect(Collectors.groupingBy(Entry::series, Collectors.counting()))
-                .values()
-                .stream()
-                .anyMatch(count -> count >= RUNS_TO_KEEP);
+    boolean mayHaveExpired(Plan plan, RunEvent.RunInvocation call) throws IOException {
+        var footprint = new RunFootprint();
+        for (var step : plan.steps()) {
+            step.hosts().values().forEach(host -> host.actions().forEach(footprint::addAction));
+        }
+        var subjects = new HashSet<>(hashAll(footprint.subjects()));
+        subjects.addAll(hashAll(List.of(describeSource(call), plan.runbook())));
+        var target = nameTarget(plan.run().id(), plan.hosts());
+        var counts = new HashMap<String, Integer>();
+        for (var entry : listEntries()) {
+            if (entry.series().startsWith(target)
+                    && entry.ended().isAfter(plan.run().planned())
+                    && !Collections.disjoint(subjects, entry.subjects())) {
+                counts.merge(entry.series(), 1, Integer::sum);
+            }
+        }
+        return counts.values().stream().anyMatch(count -> count >= SeriesEntry.RUNS_TO_KEEP);
     }
 
-    private List<Entry> listEntries(String target) throws IOException {
-        var entries = new ArrayList<Entry>();
+    private List<SeriesEntry> listEntries() throws IOException {
+        var entries = new ArrayList<SeriesEntry>();
         for (var run : store.listRuns()) {
-            readEntry(run, store.seriesPath(run))
-                    .filter(entry -> entry.target().equals(target))
-                    .ifPresent(entries::add);
+            readEntry(run).ifPresent(entries::add);
         }
         return entries;
     }
 
-    /** Returns empty for a run without a complete record, so that the run is kept. */
-    private static Optional<Entry> readEntry(String run, Path file) throws IOException {
+    private Optional<SeriesEntry> readEntry(String run) throws IOException {
         try {
-            var fields = ENTRY.matcher(Files.readString(file));
-            return fields.matches()
-                    ? Optional.of(new Entry(
-                            run,
-                            fields.group(1),
-                            fields.group(2),
-                            Long.parseLong(fields.group(3)),
-                            Instant.ofEpochMilli(Long.parseLong(fields.group(4)))))
-                    : Optional.empty();
+            return SeriesEntry.parse(run, Files.readString(store.seriesPath(run)));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }

@@ -28,7 +28,7 @@ record SavedPlanPreparer(Engine engine, PlanListener listener) {
                 RecordedArguments.addConnectionSettings(inventory.withValues(List.of()), saved.call()));
         var problems = new ArrayList<Problem>(loaded.problems());
         problems.addAll(checkNotAlreadyApplied(plan));
-        problems.addAll(checkNotExpired(plan));
+        problems.addAll(checkNotExpired(plan, saved.call()));
         problems.addAll(checkRunbookUnchanged(saved.call()));
         problems.addAll(saved.findChangedFiles(engine.catalog(), new LocalFileReader()));
         if (loaded.problems().stream().noneMatch(Problem::isError)) {
@@ -113,13 +113,13 @@ record SavedPlanPreparer(Engine engine, PlanListener listener) {
     }
 
     /** Rejects a plan whose run may have been removed since, because the plan could then be applied twice. */
-    private List<Problem> checkNotExpired(Plan plan) throws UsageException {
+    private List<Problem> checkNotExpired(Plan plan, RunEvent.RunInvocation call) throws UsageException {
         try {
-            return new RunRetention(engine.catalog(), engine.store(), engine.clock()).mayHaveExpired(plan)
+            return new RunRetention(engine.catalog(), engine.store(), engine.clock()).mayHaveExpired(plan, call)
                     ? List.of(Problem.onCommandLine(
                             "plan-is-stale",
-                            "the runbook has run at least " + RunRetention.RUNS_TO_KEEP
-                                    + " times on these hosts since the plan was created",
+                            "this runbook, or one that makes the same changes, has run at least "
+                                    + SeriesEntry.RUNS_TO_KEEP + " times on these hosts since the plan was created",
                             "create a new plan"))
                     : List.of();
         } catch (IOException e) {

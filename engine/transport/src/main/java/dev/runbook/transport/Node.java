@@ -129,14 +129,22 @@ public interface Node extends HostConnection, AutoCloseable {
     }
 
     /**
-     * Adds a finished run to a series on this host, and deletes the oldest runs of that series like
-     * {@link #deleteRetainedDirectories} for runs that are not named. Does nothing on a simulated host.
+     * Reads what a finished run retains on this host, and the entries of the other runs in a series.
      *
-     * @param directories the directories that the run created, which are deleted when the run expires
      * @param series a name that consists of lowercase letters, digits and dashes
-     * @param keep the number of runs to keep, including the given run
      */
-    default void deleteExpiredRuns(String run, List<String> directories, String series, int keep)
+    default RetentionRecords readRetentionRecords(String run, String series) throws NodeUnreachableException {
+        return RetentionRecords.NONE;
+    }
+
+    /**
+     * Adds a finished run to a series on this host. Does nothing on a simulated host.
+     *
+     * @param entry one line that starts with the name of the series and a space
+     * @param directories the directories that the run created, which are deleted when the run expires
+     * @param expired the runs to delete, like {@link #deleteRetainedDirectories} for runs that are not named
+     */
+    default void addToSeries(String run, String entry, List<String> directories, List<String> expired)
             throws NodeUnreachableException {}
 
     /** Releases the host's lock and leaves the run's files in place. Succeeds if the lock was already released. */

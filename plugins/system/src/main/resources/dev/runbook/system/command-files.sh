@@ -67,6 +67,7 @@ system_record_command_file() { # record
             [ -z "$(find "$rb_leaf" -maxdepth 0 -cnewer "$system_end")" ] || rb_version=unknown
         fi
         echo "$rb_version" >"$system_entry/left"
+        if rb_exists "$system_entry/original" && ! system_matches_copy "$system_entry/original"; then rb_record_original "$system_path"; fi
     done
 }
 

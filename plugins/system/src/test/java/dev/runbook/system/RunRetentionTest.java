@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,11 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 class RunRetentionTest {
     private static final int LIMIT = 10;
     private static final String WRITE = "copy: {dest: WORK/file, content: '{{ run.id }}'}";
+    private static final String FAIL = "command: {argv: ['false'], read_only: true}";
 
     @TempDir
     private Path directory;
 
     private Path work;
+    private Clock clock = Clock.systemUTC();
+    private final List<Problem> problems = new ArrayList<>();
 
     @BeforeEach
     void createHost() throws IOException {
@@ -42,86 +46,178 @@ class RunRetentionTest {
         Files.writeString(directory.resolve("inventory.yml"), "all: {hosts: {local: {ansible_connection: local}}}");
     }
 
-    private RunResult apply(String state, String name, String... steps) throws Exception {
-        var runbook = Files.writeString(
-                directory.resolve("runbook.yml"),
-                ("name: " + name + "\nhosts: all\nsteps:\n  - " + String.join("\n  - ", steps))
-                        .replace("WORK", work.toString()));
+    private Engine createEngine(String state) {
         var connector = DefaultHostConnector.withDefaults(directory)
                 .withRunDirectory(directory.resolve("host").toString());
-        var engine = new Engine(RunStore.forDirectory(directory.resolve(state)), connector, Clock.systemUTC());
-        var request = new RunbookLoadRequest(
-                runbook,
+        return new Engine(RunStore.forDirectory(directory.resolve(state)), connector, clock);
+    }
+
+    private RunbookLoadRequest createRequest(String state) {
+        return new RunbookLoadRequest(
+                directory.resolve(state + ".yml"),
                 List.of(directory.resolve("inventory.yml")),
                 List.of(),
                 Optional.empty(),
                 Set.of(),
                 new InvocationEnvironment(directory, directory, System.getProperty("user.name")));
-        var problems = new ArrayList<Problem>();
-        if (!(engine.plan(request, problems::addAll) instanceof PlanResult.PreparedPlan plan)) {
-            throw new AssertionError("the runbook was rejected: " + problems);
+    }
+
+    /** Applies a runbook whose path depends only on the state directory. */
+    private RunResult apply(String state, String... steps) throws Exception {
+        var request = createRequest(state);
+        Files.writeString(
+                request.runbook(),
+                ("hosts: all\nsteps:\n  - " + String.join("\n  - ", steps)).replace("WORK", work.toString()));
+        var engine = createEngine(state);
+        return execute(engine, engine.plan(request, problems::addAll));
+    }
+
+    private RunResult revert(RunResult earlier) throws Exception {
+        var engine = createEngine("state");
+        return execute(
+                engine,
+                engine.planRevertFromRecords(engine.findRun(earlier.run()), createRequest("state"), problems::addAll));
+    }
+
+    private RunResult execute(Engine engine, PlanResult planned) throws Exception {
+        if (!(planned instanceof PlanResult.PreparedPlan plan)) {
+            throw new AssertionError("the plan was rejected: " + problems);
         }
         try (plan) {
             return engine.apply(plan, _ -> {});
         }
     }
 
+    /** Applies a runbook just often enough to push out an earlier run, and returns the IDs of the runs. */
+    private List<String> repeat(String... steps) throws Exception {
+        var runs = new ArrayList<String>();
+        for (int hour = 0; hour < LIMIT; hour++) {
+            runs.add(apply("state", steps).run());
+        }
+        return runs;
+    }
+
     private String[] listRuns(String parent) {
         return directory.resolve(parent).resolve("runs").toFile().list();
     }
 
-    private List<Path> findPathsOf(String run) throws IOException {
+    private List<Path> findPathsOf(RunResult result) throws IOException {
         try (var paths = Files.walk(directory)) {
-            return paths.filter(path -> path.toString().contains(run)).toList();
+            return paths.filter(path -> path.toString().contains(result.run())).toList();
         }
     }
 
+    private void assertKept(RunResult result) {
+        assertThat(listRuns("host")).contains(result.run());
+        assertThat(listRuns("state")).contains(result.run());
+    }
+
     @Test
-    void removesOnlyTheOldestFinishedRunsWithTheSameRunbookAndOutcome() throws Exception {
-        var other = apply("state", "Other", WRITE);
-        var failed = apply("state", "Hourly", WRITE, "command: {argv: ['false'], read_only: true}");
+    void removesOnlyTheOldestFinishedRunsWithTheSamePathsAndOutcome() throws Exception {
+        Files.writeString(work.resolve("rare"), "original");
+        var otherProject = apply("state", "copy: {dest: WORK/other, content: new}");
+        var withRareChange = apply("state", WRITE, "copy: {dest: WORK/rare, content: new}");
+        var failed = apply("state", WRITE, FAIL);
         assertThat(failed.outcome()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
-        var unfinished = apply("state", "Hourly", WRITE, "commit:", "command: {argv: ['false'], read_only: true}");
+        var unfinished = apply("state", WRITE, "commit:", FAIL);
         assertThat(unfinished.outcome()).isInstanceOf(RunOutcome.ManualInterventionOutcome.class);
-        var oldest = apply("state", "Hourly", WRITE);
+        var oldest = apply("state", "copy: {dest: WORK/file, content: oldest}");
 
-        var kept = new ArrayList<>(List.of(other.run(), unfinished.run()));
-        for (int hour = 0; hour < LIMIT; hour++) {
-            kept.add(apply("state", "Hourly", WRITE).run());
-        }
+        var kept = repeat(WRITE);
 
-        assertThat(findPathsOf(oldest.run())).isEmpty();
+        assertThat(findPathsOf(oldest)).isEmpty();
         assertThat(listRuns("host")).containsAll(kept);
-        assertThat(listRuns("state")).containsAll(kept).contains(failed.run());
+        assertThat(listRuns("state")).containsAll(kept);
+        List.of(otherProject, withRareChange, failed, unfinished).forEach(this::assertKept);
+
+        clock = Clock.offset(clock, Duration.ofDays(366));
+        apply("state", WRITE);
+
+        assertThat(findPathsOf(otherProject)).isEmpty();
+        assertThat(findPathsOf(withRareChange)).isEmpty();
+        assertKept(unfinished);
     }
 
     @Test
-    void limitsRunsOnHostWhenEveryRunHasNewStateDirectoryAndKeepsMarkedData() throws Exception {
+    void limitsRunsOnHostWhenEveryRunHasNewCheckoutAndPathsAndKeepsMarkedData() throws Exception {
         var data = "etcd.runbook-20260101-120000-abcd";
         Files.createDirectories(work.resolve(data + "/ONLY-COPY"));
-        var moved = apply("first", "Hourly", "file: {path: WORK/" + data + ", state: absent}");
-        var oldest = apply("second", "Hourly", WRITE);
+        var steps = new String[] {
+            "file: {path: WORK/" + data + ", state: absent}",
+            "copy: {dest: 'WORK/release-{{ run.id | replace(\"-\", \"\") }}', content: new}"
+        };
+        var moved = apply("first", steps);
+        var oldest = apply("second", steps);
 
         for (int hour = 0; hour < LIMIT; hour++) {
-            apply("state" + hour, "Hourly", WRITE);
+            apply("state" + hour, steps);
         }
 
         assertThat(listRuns("host")).hasSize(LIMIT + 1).doesNotContain(oldest.run());
-        assertThat(findPathsOf(oldest.run())).allMatch(path -> path.startsWith(directory.resolve("second")));
-        assertThat(findPathsOf(moved.run())).anyMatch(path -> path.endsWith("ONLY-COPY"));
+        assertThat(findPathsOf(oldest)).allMatch(path -> path.startsWith(directory.resolve("second")));
+        assertThat(findPathsOf(moved)).anyMatch(path -> path.endsWith("ONLY-COPY"));
     }
 
     @Test
     void leavesNothingOnHostAfterRunWithoutChanges() throws Exception {
         var steps =
                 new String[] {"copy: {dest: WORK/file, content: new}", "command: {argv: ['true'], read_only: true}"};
-        var changed = apply("state", "Hourly", steps);
+        var changed = apply("state", steps);
 
         for (int hour = 0; hour <= LIMIT; hour++) {
-            assertThat(apply("state", "Hourly", steps).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+            assertThat(apply("state", steps).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
         }
 
         assertThat(listRuns("host")).containsExactly(changed.run());
         assertThat(listRuns("state")).contains(changed.run()).hasSize(LIMIT + 1);
+    }
+
+    @Test
+    void keepsRealChangesWhileRunsWithOnlyCommandsExpire() throws Exception {
+        var steps = new String[] {
+            "copy: {dest: WORK/added, content: new}",
+            "command: {argv: [sh, -c, 'cd WORK; ! rm request || echo new >file'], changes: [WORK/file]}"
+        };
+        var added = apply("state", steps);
+        Files.createFile(work.resolve("request"));
+        var edited = apply("state", steps);
+        var idle = apply("state", steps);
+
+        repeat(steps);
+
+        assertThat(findPathsOf(idle)).isEmpty();
+        assertThat(work.resolve("file")).hasContent("new");
+        revert(edited);
+        revert(added);
+        assertThat(work.resolve("file")).hasContent("original");
+        assertThat(work.resolve("added")).doesNotExist();
+    }
+
+    @Test
+    void expiresRolledBackRunsUnlessTheyMovedData() throws Exception {
+        var moved = apply("state", WRITE, "command: {argv: [sh, -c, 'echo data >WORK/file; false'], read_only: true}");
+        var oldest = apply("state", WRITE, FAIL);
+
+        repeat(FAIL);
+
+        assertThat(findPathsOf(oldest)).isEmpty();
+        assertKept(moved);
+        assertThat(findPathsOf(moved))
+                .filteredOn(path -> path.endsWith("original"))
+                .singleElement()
+                .satisfies(path -> assertThat(path).hasContent("data"));
+    }
+
+    @Test
+    void expiresReverts() throws Exception {
+        var oldest = revert(apply("state", WRITE));
+
+        var newest = oldest;
+        for (int count = 0; count < LIMIT; count++) {
+            newest = revert(newest);
+        }
+
+        assertThat(findPathsOf(oldest)).isEmpty();
+        assertThat(work.resolve("file")).hasContent("original");
     }
 }

@@ -7,6 +7,7 @@ import dev.runbook.transport.NodeJournal;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeLockResult;
 import dev.runbook.transport.RetainedDirectory;
+import dev.runbook.transport.RetentionRecords;
 import dev.runbook.transport.shell.result.NodeJournalReader;
 import dev.runbook.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.transport.shell.script.ScriptArguments;
@@ -17,6 +18,8 @@ import dev.runbook.transport.shell.wire.ShellDisconnectedException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -171,13 +174,41 @@ record NodeLock(String host, RemoteShellSession shell) {
                 .toList();
     }
 
-    ScriptResult deleteExpiredRuns(String run, List<String> directories, String series, int keep)
+    RetentionRecords readRetentionRecords(String run, String series)
             throws ShellDisconnectedException, NodeUnreachableException {
-        var words = new ArrayList<>(List.of(
-                "rb_expire_runs",
-                ScriptArguments.validateName(run),
-                ScriptArguments.validateName(series),
-                Integer.toString(keep)));
+        var call = List.of(
+                "rb_print_retention_records", ScriptArguments.validateName(run), ScriptArguments.validateName(series));
+        var fields = callShellFunctionOrThrow(call, DISK_USAGE_TIMEOUT, "failed to read the records of the runs")
+                .decodeOutput()
+                .split("\0", -1);
+        var created = new HashSet<String>();
+        var modified = new HashSet<String>();
+        var removed = new HashSet<String>();
+        var entries = new HashMap<String, String>();
+        boolean holdsMovedData = false;
+        for (int start = 0; start + 2 < fields.length; start += 2) {
+            var value = fields[start + 1];
+            switch (fields[start]) {
+                case "created" -> created.add(value);
+                case "modified" -> modified.add(value);
+                case "removed" -> removed.add(value);
+                case "moved-data" -> holdsMovedData = true;
+                case String other -> {
+                    // A directory with another name, such as an operator's copy of a run, is not ours to remove.
+                    if (ScriptArguments.isValidName(other)) {
+                        entries.put(other, value);
+                    }
+                }
+            }
+        }
+        return new RetentionRecords(created, modified, removed, holdsMovedData, entries);
+    }
+
+    ScriptResult addToSeries(String run, String entry, List<String> directories, List<String> expired)
+            throws ShellDisconnectedException, NodeUnreachableException {
+        expired.forEach(ScriptArguments::validateName);
+        var words = new ArrayList<>(
+                List.of("rb_add_to_series", ScriptArguments.validateName(run), entry, String.join(" ", expired)));
         // The host stores one path per line. A directory with a line break in its path is left to `runs clean`.
         directories.stream().filter(path -> !path.contains("\n")).forEach(words::add);
         return callShellFunctionOrThrow(words, DISK_USAGE_TIMEOUT, "failed to remove expired runs");

@@ -18,6 +18,7 @@ import dev.runbook.transport.NodeJournal;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeLockResult;
 import dev.runbook.transport.RetainedDirectory;
+import dev.runbook.transport.RetentionRecords;
 import dev.runbook.transport.shell.result.ActionResultParser;
 import dev.runbook.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.transport.shell.script.PluginScriptLoader;
@@ -272,9 +273,14 @@ public final class RemoteShellNode implements Node {
     }
 
     @Override
-    public void deleteExpiredRuns(String run, List<String> directories, String series, int keep)
+    public RetentionRecords readRetentionRecords(String run, String series) throws NodeUnreachableException {
+        return runWithShell(shell -> new NodeLock(name, shell).readRetentionRecords(run, series));
+    }
+
+    @Override
+    public void addToSeries(String run, String entry, List<String> directories, List<String> expired)
             throws NodeUnreachableException {
-        runWithShell(shell -> new NodeLock(name, shell).deleteExpiredRuns(run, directories, series, keep));
+        runWithShell(shell -> new NodeLock(name, shell).addToSeries(run, entry, directories, expired));
     }
 
     @Override

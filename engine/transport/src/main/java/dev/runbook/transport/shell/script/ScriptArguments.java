@@ -32,12 +32,17 @@ public final class ScriptArguments {
 
     /** Validates a name that is used as a single path component in one of runbook's own directories. */
     public static String validateName(String name) {
-        if (!name.matches("[a-z0-9][a-z0-9-]{0,62}")) {
+        if (!isValidName(name)) {
             throw new IllegalArgumentException(
                     "a name that is used in a path on a host must contain only lowercase letters, digits and hyphens: "
                             + name);
         }
         return name;
+    }
+
+    /** Returns whether {@link #validateName} accepts a name. */
+    public static boolean isValidName(String name) {
+        return name.matches("[a-z0-9][a-z0-9-]{0,62}");
     }
 
     public static String formatOwner(PathAttributes attributes) {

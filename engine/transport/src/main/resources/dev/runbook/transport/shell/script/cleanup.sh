@@ -132,11 +132,15 @@ rb_remove_unnamed_run() { # run directory...
     rb_list_retained "$@"
 }
 
+# What a rollback or a revert has moved away (see rb_retain_foreign_data) is an only copy too.
+rb_holds_moved_data() { # run
+    [ -n "$(find "$rb_root/runs/$1" -maxdepth 1 -name 'path-*.displaced-*' 2>/dev/null)" ]
+}
+
 rb_remove_unless_marked() { # run directory...
     rb_target_run=$1
     shift
-    # What a rollback has moved away (see rb_retain_foreign_data) is an only copy too.
-    [ -z "$(find "$rb_root/runs/$rb_target_run" -maxdepth 1 -name 'path-*.displaced-*' 2>/dev/null)" ] || return 0
+    if rb_holds_moved_data "$rb_target_run"; then return 0; fi
     for rb_item in "$@"; do
         if rb_is_retained_by "$rb_target_run" "$rb_item" && rb_holds_only_copy "$rb_item" -; then return 0; fi
     done
@@ -183,25 +187,37 @@ rb_keep_fence() { # run
     sync "$rb_root/runs"
 }
 
-# Prints "position run" for each run of a series, newest first. The file "series" in a run's directory exists only if the
-# run has finished. Its first line has the series and the position, and the other lines name the run's directories.
-rb_list_series() { # series
+# Prints pairs of fields (RetentionRecords.java): a kind of change and its path, or another run and its entry. The file
+# "series" in a run's directory exists only if the run has finished. Its first line is the entry, and the other lines
+# name the run's directories.
+rb_print_retention_records() { # run series
+    rb_require_own_root
+    for rb_record in "$rb_root/runs/$1"/path-*[0-9]; do
+        rb_read_path_record || continue
+        case ${rb_details%% *} in
+            created | directories | tree) printf '%s\000' created "$rb_path" ;;
+            replaced | attributes) printf '%s\000' modified "$rb_path" ;;
+            removed) printf '%s\000' removed "$rb_path" ;;
+        esac
+    done
+    if rb_holds_moved_data "$1"; then printf '%s\000' moved-data -; fi
     for rb_item in "$rb_root"/runs/*/series; do
-        { read -r rb_field rb_position <"$rb_item"; } 2>/dev/null || continue
+        { read -r rb_line <"$rb_item"; } 2>/dev/null || continue
         rb_item=${rb_item%/series}
-        [ "$rb_field" != "$1" ] || printf '%s %s\n' "$rb_position" "${rb_item##*/}"
-    done | sort -rn
+        case $rb_line in "$2 "*) [ "${rb_item##*/}" = "$1" ] || printf '%s\000' "${rb_item##*/}" "$rb_line" ;; esac
+    done
+    # See rb_record_original.
+    [ ! -f "$rb_root/runs/$1/originals" ] || cat -- "$rb_root/runs/$1/originals"
 }
 
-# Removes the oldest runs of a series and then adds a finished run. The removal comes first, because it may free the
-# space that the new record needs.
-rb_expire_runs() { # run series keep directory...
+# Removes the expired runs and then adds a finished run. The removal comes first, because it may free the space that the
+# new record needs.
+rb_add_to_series() { # run entry expired-runs directory...
     rb_require_own_root
     [ -d "$rb_root/runs/$1" ] || return 0
     rb_series_file=$rb_root/runs/$1/series
-    rb_series=$2
-    rb_series_runs=$(rb_list_series "$2")
-    rb_expired_runs=$(printf '%s\n' "$rb_series_runs" | tail -n "+$3" | cut -d ' ' -f 2)
+    rb_series_entry=$2
+    rb_expired_runs=$3
     shift 3
     rb_failed_runs=
     for rb_expired_run in $rb_expired_runs; do
@@ -216,8 +232,7 @@ rb_expire_runs() { # run series keep directory...
         set -e
         [ "$rb_code" = 0 ] || rb_failed_runs="$rb_failed_runs $rb_expired_run"
     done
-    rb_position=${rb_series_runs%% *}
-    printf '%s\n' "$rb_series $((${rb_position:-0} + 1))" "$@" >"$rb_series_file.new"
+    printf '%s\n' "$rb_series_entry" "$@" >"$rb_series_file.new"
     mv -T -- "$rb_series_file.new" "$rb_series_file"
     [ -z "$rb_failed_runs" ] || rb_fail "cannot remove the files of these runs:$rb_failed_runs"
 }

@@ -51,6 +51,11 @@ rb_replace_with_copy() { # source
         rb_replace_path_with "$rb_held/new" rb_rename && sync . && rb_delete_record
 }
 
+# Declares that the run has the earlier content of a file, so that runs that leave the file alone do not push out the run.
+rb_record_original() { # physical-path
+    printf '%s\000' modified "$1" >>"$rb_run/originals"
+}
+
 rb_note() { # message
     rb_send_message note "$*"
 }
