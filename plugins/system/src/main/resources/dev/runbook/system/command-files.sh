@@ -38,6 +38,7 @@ system_save_command_entry() { # entry
             system_print_file_identity "$rb_leaf" >"$1/identity"
             sync "$1/original" "$1/identity"
         fi
+        rb_require_installable_copy "$1/original"
     fi
     sync "$1/parent" "$1"
 }

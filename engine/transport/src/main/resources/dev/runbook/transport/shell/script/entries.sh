@@ -46,6 +46,16 @@ rb_fail_because_replaced() { # path
     rb_fail "another process moved or replaced $1 while this step was using it"
 }
 
+rb_describe_access() { # path
+    stat -c 'user ID %u and mode %a' -- "$1"
+}
+
+rb_fail_without_private_directory() { # result-of-rb_describe_access
+    rb_fail "cannot safely change $rb_path: the step needs a private directory on that file system, but a new directory" \
+        "has $1 instead of user ID $rb_uid and mode 700. NFS with root_squash and mounts that force an owner or mode have" \
+        "this effect. Run the step on the file server or as a user whose files stay private there, or use a command"
+}
+
 # Succeeds if a directory or regular file is in the mount namespace of this shell. The kernel also reports the expected
 # path for a place in another namespace, whose mounts another user may control.
 rb_is_in_own_namespace() { # path
@@ -263,11 +273,17 @@ rb_reject_planted_hard_link() {
 # A link, a socket, a pipe or a device cannot be opened safely, so it gets a second name in a private directory.
 rb_with_hard_link() { # function argument...
     rb_pin_directory=$(mktemp -d "./.runbook-$rb_run_id.pin.XXXXXX") || rb_fail "cannot create a directory in $rb_parent"
-    { command exec 7<"$rb_pin_directory/." && rb_is_open_at 7 "${rb_parent%/}/${rb_pin_directory#./}" &&
-        rb_is_private /proc/self/fd/7/.; } || rb_fail_because_replaced "$rb_parent/${rb_pin_directory#./}"
+    { command exec 7<"$rb_pin_directory/." && rb_is_open_at 7 "${rb_parent%/}/${rb_pin_directory#./}"; } ||
+        rb_fail_because_replaced "$rb_parent/${rb_pin_directory#./}"
+    if ! rb_is_private /proc/self/fd/7/.; then
+        rb_access=$(rb_describe_access /proc/self/fd/7/.)
+        rmdir -- "$rb_pin_directory"
+        rb_fail_without_private_directory "$rb_access"
+    fi
     rb_pinned=/proc/self/fd/7/entry
     trap rb_remove_hard_link EXIT
-    ln -P -T -- "$rb_leaf" "$rb_pinned" || rb_fail_because_replaced "$rb_path"
+    ln -P -T -- "$rb_leaf" "$rb_pinned" ||
+        rb_fail "cannot safely change $rb_path: its file system refuses a hard link, or another process moved or replaced it"
     "$@"
     set -- $?
     trap - EXIT

@@ -114,12 +114,23 @@ rb_find_holding() {
     # The name of a closed descriptor does not exist, even if another user creates the directory later.
     exec 6<&-
     rb_held=/proc/self/fd/6
-    if rb_exists "$rb_holding"; then rb_open_holding; fi
+    if ! rb_exists "$rb_holding" || rb_open_holding; then return 0; fi
+    if [ -n "$rb_holding_identity" ] || [ -e "$rb_record" ]; then
+        rb_stop_undo "$rb_holding is not the directory that this run created. Move that directory back"
+    fi
+    # The action was interrupted before it could reject the directory.
+    rb_discard_unused_holding
+}
+
+# Whatever is not an empty directory was put there by another user, and stays.
+rb_discard_unused_holding() {
+    exec 6<&-
+    (rb_enter_recorded_parent "$rb_holding" && rmdir -- "$rb_leaf" 2>/dev/null) || :
 }
 
 # Other users may be able to write to the directory that contains the holding directory. The identity alone cannot decide,
 # because some file systems number their inodes again at every mount. A directory without an identity was never used.
-# Sets rb_identity.
+# Sets rb_identity, and returns 1 if the directory cannot be trusted.
 rb_open_holding() {
     if [ -d "$rb_holding" ] && command exec 6<"$rb_holding/." && rb_is_open_at 6 "$rb_holding" &&
         rb_access=$(stat -c '%i:%.9W %u %A' -- "$rb_held/."); then
@@ -129,7 +140,7 @@ rb_open_holding() {
         fi
         if ! rb_is_shared_directory "$rb_held/.." && ! rb_is_shared_directory "$rb_held"; then return 0; fi
     fi
-    rb_stop_undo "$rb_holding is not the directory that this run created. Move that directory back"
+    return 1
 }
 
 rb_is_empty() { # readable-directory
@@ -142,6 +153,14 @@ rb_is_empty() { # readable-directory
 # and every attribute, works on a full disk, and takes no time for a large tree. If the run's directory is on another
 # file system, the top of the path's own file system is used, which programs are least likely to read.
 rb_create_holding() {
+    rb_try_to_create_holding || return
+    [ -z "$rb_exposed_access" ] || rb_fail_without_private_directory "$rb_exposed_access"
+}
+
+# If the new directory is not private, removes it again and describes it in rb_exposed_access. Another user could replace
+# a staged file in such a directory with a link, and so redirect the writes of root.
+rb_try_to_create_holding() {
+    rb_exposed_access=
     rb_staging_prefix=${rb_parent%/}/.runbook-$rb_run_id.$$.new
     rb_top=$rb_parent
     rb_directory=$rb_parent
@@ -151,7 +170,7 @@ rb_create_holding() {
         set -- "$@" "$rb_directory"
     done
     # The subvolumes of Btrfs share a mount, but have different device numbers.
-    rb_devices=$(stat --printf '%d ' -- "$rb_run" "$@")
+    rb_devices=$(stat --printf '%d ' -- "$rb_run" "$@") || return
     rb_run_device=${rb_devices%% *}
     rb_devices=${rb_devices#* }
     rb_device=${rb_devices%% *}
@@ -167,7 +186,7 @@ rb_create_holding() {
         { read -r rb_name </proc/sys/kernel/random/uuid; } 2>/dev/null || rb_name=$$
         rb_holding=${rb_top%/}/.runbook-$rb_run_id.${rb_name%%-*}.${rb_record##*/}
     fi
-    printf '%s' "$rb_holding//$rb_staging_prefix//" >"$rb_record.holding"
+    printf '%s' "$rb_holding//$rb_staging_prefix//" >"$rb_record.holding" || return
     if [ "$rb_holding" = "$rb_record.files" ]; then
         rb_held=$rb_holding
         mkdir -m 700 -- "$rb_holding"
@@ -175,8 +194,13 @@ rb_create_holding() {
     fi
     (rb_enter_physical_directory "$rb_top" || rb_fail_because_replaced "$rb_top"; mkdir -m 700 -- "./${rb_holding##*/}") || return
     rb_held=/proc/self/fd/6 rb_holding_identity=
-    rb_open_holding
-    printf '%s' "$rb_identity" >>"$rb_record.holding"
+    if rb_open_holding; then
+        printf '%s' "$rb_identity" >>"$rb_record.holding"
+        return
+    fi
+    rb_exposed_access=$(rb_describe_access "$rb_holding") || rb_fail_because_replaced "$rb_holding"
+    rb_discard_unused_holding
+    rm -- "$rb_record.holding"
 }
 
 # Creates the empty file "new" in the holding directory. The file starts in the destination directory, so that it
@@ -265,7 +289,10 @@ rb_compare_attributes() { # path mode uid gid
     fi
     [ -n "$1" ] || return 0
     rb_evaluate_mode "$1" "$rb_old_mode" "$rb_compared"
-    if [ -n "$rb_new_owner" ] || [ "$((0$rb_mode))" != "$((0$rb_old_mode))" ]; then rb_new_mode=$1; fi
+    # Some file systems refuse every chmod, so an equal mode is set again only if chown clears some of its bits.
+    if [ "$((0$rb_mode))" != "$((0$rb_old_mode))" ] || { [ -n "$rb_new_owner" ] && [ $((0$rb_old_mode & 06000)) != 0 ]; }; then
+        rb_new_mode=$1
+    fi
 }
 
 rb_apply_attributes() { # pinned-or-private-path
@@ -972,14 +999,24 @@ rb_choose_displaced_record() {
     rb_record=$rb_record.displaced-$rb_count
 }
 
+# Sets rb_displaced to the new location.
 rb_displace_path() { # move|link
     rb_choose_displaced_record
-    rb_create_holding
-    rb_write_path_record displaced -
-    if [ "$1" = move ]; then mv -T -- "$rb_leaf" "$rb_held/original"; else rb_link_original; fi
-    # Data that cannot be moved to the run's directory is safe where it is, and must not stop the rollback.
-    if [ "$rb_holding" != "$rb_record.files" ] && rb_archive_holdings "$rb_record"; then rb_holding=$rb_record.files; fi
-    rb_send_message note "$rb_path was changed after this run had written it. That version is now in $rb_holding/original"
+    if [ "$1" = move ]; then rb_try_to_create_holding; else rb_create_holding; fi
+    if [ -n "$rb_exposed_access" ]; then
+        # A new name in the same directory needs no private directory.
+        rb_displaced=${rb_parent%/}/${rb_holding##*/}
+        mkdir -- "$rb_record.files"
+        rb_write_path_record displaced "$rb_displaced"
+        rb_rename "$rb_leaf" "./${rb_displaced##*/}"
+    else
+        rb_write_path_record displaced -
+        if [ "$1" = move ]; then mv -T -- "$rb_leaf" "$rb_held/original"; else rb_link_original; fi
+        # Data that cannot be moved to the run's directory is safe where it is, and must not stop the rollback.
+        if [ "$rb_holding" != "$rb_record.files" ] && rb_archive_holdings "$rb_record"; then rb_holding=$rb_record.files; fi
+        rb_displaced=$rb_holding/original
+    fi
+    rb_send_message note "$rb_path was changed after this run had written it. That version is now in $rb_displaced"
 }
 
 # Archives holding directories together, or else one by one. Adds those that remain in place to rb_left.

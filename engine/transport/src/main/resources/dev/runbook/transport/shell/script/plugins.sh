@@ -35,7 +35,7 @@ rb_retain_path() { # path
         rb_enter_parent "$1" || rb_fail "cannot enter the parent directory of $1"
         if rb_contains_mount "$rb_path"; then rb_fail "cannot remove $rb_path, because a file system is mounted on $rb_item"; fi
         rb_displace_path move >&2 4>/dev/null
-        printf '%s\n' "$rb_holding/original"
+        printf '%s\n' "$rb_displaced"
     )
 }
 
@@ -43,6 +43,21 @@ rb_retain_path() { # path
 rb_install_copy() { # source
     (rb_replace_with_copy "$1") || rb_fail "cannot replace $rb_path"
 }
+
+# Fails if the file system would keep an undo action from putting a copy back with rb_install_copy.
+rb_require_installable_copy() ( # source
+    rb_record=$rb_run/path-0.copy rb_error=''
+    (rb_undo_recorded_change)
+    # Where no directory can be created, as in /proc, a program cannot replace the file either.
+    if rb_try_to_create_holding 2>/dev/null; then
+        [ -z "$rb_exposed_access" ] || rb_fail_without_private_directory "$rb_exposed_access"
+        if [ -L "$1" ] || rb_error=$(cp -a --attributes-only -T -- "$1" "$rb_held/new" 2>&1); then rb_error=; fi
+    fi
+    (rb_undo_recorded_change)
+    [ -z "$rb_error" ] ||
+        rb_fail "a rollback could not restore the owner and mode of $rb_path on that file system: ${rb_error##*: }." \
+            "Run the step as the owner of the file"
+)
 
 rb_replace_with_copy() { # source
     rb_record=$rb_run/path-0.copy
