@@ -29,6 +29,10 @@ record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials
             BusinessMetricFeatureId.CREDENTIALS_IMDS.value(), " from the IAM role of this machine");
 
     BackupStoreException translateSdkException(SdkException failure) {
+        var credentialFailure = findCause(failure, S3Credentials.UnavailableException.class);
+        if (credentialFailure.isPresent()) {
+            return credentialFailure.get().toStoreException();
+        }
         return failure instanceof AwsServiceException error ? fromErrorResponse(error) : fromConnectionFailure(failure);
     }
 

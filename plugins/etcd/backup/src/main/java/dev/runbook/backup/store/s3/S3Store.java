@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -47,16 +46,14 @@ public final class S3Store implements BackupStore {
         this.bucket = bucket;
     }
 
-    /** Opens the store at {@code s3://bucket/prefix}, using the default AWS credential chain. */
+    /** Opens the store at {@code s3://bucket/prefix}, with the credentials that {@link S3Credentials} selects. */
     public static S3Store open(String url) throws BackupStoreException {
         return open(url, S3RequestSettings.DEFAULTS);
     }
 
     static S3Store open(String url, S3RequestSettings limits) throws BackupStoreException {
         var location = S3Location.parse(url);
-        var credentials = DefaultCredentialsProvider.builder();
-        location.profile().ifPresent(credentials::profileName);
-        var provider = credentials.build();
+        var provider = S3Credentials.select(location);
         var client = createClient(location, limits, provider);
         return new S3Store(new S3Bucket(client, location, limits, provider));
     }
