@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +72,7 @@ class AwsCredentialsTest {
             {"accessToken": "expired", "expiresAt": "2000-01-01T00:00:00Z", "refreshToken": "refresh",
              "region": "us-east-1", "startUrl": "https://company.invalid/start",
              "clientId": "client", "clientSecret": "secret", "registrationExpiresAt": "2200-01-01T00:00:00Z"}""");
-        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0, "/", exchange -> {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
             try (exchange) {
                 var body = answer(exchange).getBytes(UTF_8);
                 exchange.sendResponseHeaders(200, body.length);

@@ -7,11 +7,12 @@ import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.internal.KubeConfigUtils;
-import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -30,8 +31,6 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.net.ssl.SNIHostName;
-import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -92,11 +91,8 @@ public final class ApiClient implements AutoCloseable {
         var config = kubeconfig.load();
         var name = config.getCurrentContext().getName();
         try {
-            return create(
-                    config,
-                    new JdkHttpClientFactory(),
-                    config.getMasterUrl().replaceAll("/$", "") + " (context " + name + ")");
-        } catch (KubernetesClientException | IllegalArgumentException e) {
+            return create(config, config.getMasterUrl().replaceAll("/$", "") + " (context " + name + ")");
+        } catch (IOException | GeneralSecurityException | KubernetesClientException | IllegalArgumentException e) {
             throw new UndeleteException(
                     "cannot use the settings of kubeconfig context " + name + ": " + describeCause(e),
                     "check that `kubectl get namespaces` works with this context");
@@ -110,15 +106,6 @@ public final class ApiClient implements AutoCloseable {
      * @param tunnel the IP address and the port at which the API server is reached
      */
     public static ApiClient createForHost(String host, String kubeconfig, HostAndPort tunnel) throws UndeleteException {
-        var factory = new JdkHttpClientFactory() {
-            @Override
-            protected void additionalConfig(java.net.http.HttpClient.Builder builder) {
-                // The certificate does not name the tunnel, so it is verified against a name that every API server has.
-                var parameters = new SSLParameters();
-                parameters.setServerNames(List.of(new SNIHostName("kubernetes.default.svc")));
-                builder.sslParameters(parameters);
-            }
-        };
         try {
             var file = KubeConfigUtils.parseConfigFromString(kubeconfig);
             var user = file.getUsers().getFirst().getUser();
@@ -128,9 +115,10 @@ public final class ApiClient implements AutoCloseable {
                     file.getClusters().getFirst().getCluster().getCertificateAuthorityData()));
             config.setClientCertData(Objects.requireNonNull(user.getClientCertificateData()));
             config.setClientKeyData(user.getClientKeyData());
-            config.setClientKeyAlgo(Config.getKeyAlgorithm(null, user.getClientKeyData()));
-            return create(config, factory, "the API server on " + host);
-        } catch (RuntimeException invalid) {
+            // The certificate does not name the tunnel, so it is verified against a name that every API server has.
+            config.setTlsServerName("kubernetes.default.svc");
+            return create(config, "the API server on " + host);
+        } catch (IOException | GeneralSecurityException | RuntimeException invalid) {
             // The parser's message can quote a line that contains a credential.
             throw new UndeleteException(
                     "admin.conf on " + host + " does not embed a usable CA, client certificate and key",
@@ -138,13 +126,15 @@ public final class ApiClient implements AutoCloseable {
         }
     }
 
-    private static ApiClient create(Config config, JdkHttpClientFactory factory, String description) {
+    private static ApiClient create(Config config, String description) throws IOException, GeneralSecurityException {
         config.setUserAgent("runbook");
         // Disable the client library's retries. After a retried create request, it would be unclear which client
         // created the object.
         config.setRequestRetryBackoffLimit(0);
         return new ApiClient(
-                factory.newBuilder(config).build(), config.getMasterUrl().replaceAll("/$", ""), description);
+                KubeconfigHttpClientFactory.createClient(config),
+                config.getMasterUrl().replaceAll("/$", ""),
+                description);
     }
 
     /** Returns whether the API server responds and accepts the credentials. */

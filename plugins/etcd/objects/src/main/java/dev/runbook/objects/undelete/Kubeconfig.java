@@ -75,6 +75,10 @@ public record Kubeconfig(
             }
         }
         KubeConfigUtils.merge(config, name, files.values().toArray(io.fabric8.kubernetes.api.model.Config[]::new));
+        // The library would use an http:// proxy only for an http:// server.
+        if (config.getHttpsProxy() == null) {
+            config.setHttpsProxy(config.getHttpProxy());
+        }
         return config;
     }
 
@@ -104,6 +108,10 @@ public record Kubeconfig(
         if (user.getAs() != null) {
             config.setImpersonateUsername(user.getAs());
             config.setImpersonateGroups(streamOrEmpty(user.getAsGroups()).toArray(String[]::new));
+        }
+        if (user.getClientKeyData() != null) {
+            // Go's base64 decoder skips line breaks.
+            user.setClientKeyData(user.getClientKeyData().replaceAll("[\r\n]", ""));
         }
         if (user.getTokenFile() != null) {
             var tokenFile = kubeconfig.resolveSibling(user.getTokenFile());
