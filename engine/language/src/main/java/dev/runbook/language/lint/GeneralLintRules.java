@@ -1,7 +1,6 @@
 package dev.runbook.language.lint;
 
 import dev.runbook.api.model.Severity;
-import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.StepConditions.Precondition;
 import dev.runbook.api.step.StepConditions.StepCategory;
@@ -69,8 +68,7 @@ final class GeneralLintRules implements LintRuleSet {
             Severity.ERROR,
             RuleScope.RUNBOOK,
             "a suppressed lint rule does not exist",
-            "The `allow` entry has no effect. Run "
-                    + SuggestedCommand.of("validate", "--explain").inBackticks() + " to list the rules.");
+            "The `allow` entry has no effect. Run `runbook validate --explain` to list the rules.");
 
     @Override
     public List<RunbookLintRule> rules() {
