@@ -27,6 +27,7 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
             "change.sh",
             "snapshot.sh",
             "revert.sh",
+            "moves.sh",
             "finished.sh",
             "command-files.sh",
             "enablement.sh",

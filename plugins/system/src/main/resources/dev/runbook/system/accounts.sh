@@ -32,9 +32,17 @@ system_list_new_users() { # snapshot
 # An account must not get its ID back if the ID or the name belongs to somebody else by now, because the two accounts
 # would then share their files or groups.
 system_require_free_old_ids() { # snapshot
+    system_list_taken_ids "$1" >"$1/taken"
+    read -r system_file system_name system_id system_other_name system_other_id <"$1/taken" || return 0
+    rb_fail "cannot restore $system_name with the ID $system_id, because $system_file now has $system_other_name with the ID" \
+        "$system_other_id. Change or remove the newer entry, and then continue the rollback"
+}
+
+# Prints "file name id other-name other-id" for each entry that is in the way of an earlier entry.
+system_list_taken_ids() { # snapshot
     for system_item in passwd group subuid subgid; do
         if [ ! -f "$1/old/etc/$system_item" ] || [ ! -f "$1/new/etc/$system_item" ]; then continue; fi
-        system_conflict=$(awk -F : -v file="$system_item" '
+        awk -F : -v file="$system_item" '
             { id = file ~ /^sub/ ? $2 : $3 }
             FILENAME == ARGV[1] { old[$1, id]; names[++count] = $1; ids[count] = id; next }
             FILENAME == ARGV[2] { new[$1, id]; remained[$1]; next }
@@ -42,12 +50,30 @@ system_require_free_old_ids() { # snapshot
                 for (i = 1; i <= count; i++) {
                     if ((names[i], ids[i]) in new) continue
                     if (ids[i] != id && (names[i] != $1 || ($1 in remained) || file ~ /^sub/)) continue
-                    print names[i] " with the ID " ids[i] ", because /etc/" file " now has " $1 " with the ID " id
-                    exit
+                    print "/etc/" file, names[i], ids[i], $1, id
                 }
-            }' "$1/old/etc/$system_item" "$1/new/etc/$system_item" "/etc/$system_item")
-        [ -z "$system_conflict" ] || rb_fail "cannot restore $system_conflict. Change or remove the newer entry, and then continue the rollback"
+            }' "$1/old/etc/$system_item" "$1/new/etc/$system_item" "/etc/$system_item"
     done
+}
+
+# Brings removed accounts back before their package, whose scripts would otherwise create them with other IDs. A snapshot
+# that has also added an account must wait, because the installed packages may still need that account.
+system_restore_removed_accounts() {
+    for system_number in $(system_list_snapshots); do
+        set -- "$system_record/$system_number"
+        if [ -e "$1/reverted" ] || [ "$(system_compare_account_names "$1")" != removed ]; then continue; fi
+        system_require_free_old_ids "$1"
+        system_restore_account_files "$1"
+    done
+}
+
+# Prints a line "added" if the snapshot has new users or groups, and a line "removed" if it has lost some.
+system_compare_account_names() { # snapshot
+    for system_item in passwd group; do
+        if [ ! -f "$1/old/etc/$system_item" ] || [ ! -f "$1/new/etc/$system_item" ]; then continue; fi
+        awk -F : 'FILENAME == ARGV[1] { old[$1]; next } { new[$1] } !($1 in old) { print "added" }
+            END { for (name in old) if (!(name in new)) print "removed" }' "$1/old/etc/$system_item" "$1/new/etc/$system_item"
+    done | sort -u
 }
 
 # The users come first, because the groups depend on them.

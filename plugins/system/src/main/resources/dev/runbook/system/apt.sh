@@ -207,6 +207,41 @@ system_apt_await_lock() {
     system_apt_get system_try check
 }
 
+# Prints the violated dependencies and conflicts once the given records are undone. A simulated installation would not
+# do, because apt would repair them with further changes, which the undo does not make.
+system_apt_list_unmet() ( # scratch-directory record...
+    system_database=$1/database system_format='${Package}:${Architecture} \tStatus: install ok installed'
+    shift
+    for system_item in Package Architecture Multi-Arch Version Pre-Depends Depends Provides Conflicts Breaks; do
+        system_format="$system_format\\t$system_item: \${$system_item}"
+    done
+    # Each package is one line that starts with its name.
+    system_entries=$(dpkg-query -W -f "\${db:Status-Status} $system_format\\n")
+    system_entries=$(printf '%s\n' "$system_entries" | sed -E '/^(not-installed|config-files) /d; s/^[^ ]* //')
+    for system_item; do
+        system_entries=$(
+            printf '%s\n' "$system_entries" | sed -E "s/^([^ ]*):(all|$(dpkg --print-architecture)) /\\1 /" |
+                awk 'FILENAME == ARGV[1] { changed[$1]; next } !($1 in changed)' "$system_item/transaction" -
+            find "$system_item/packages" -name '*.deb' -print0 | xargs -0 -r -n 1 dpkg-deb -W --showformat "$system_format\\n"
+        )
+    done
+    printf '%s\n' "$system_entries" |
+        awk -F '\t' '{ for (field = 2; field <= NF; field++) if ($field !~ /: $/) print $field; print "" }' >"$system_database"
+    if ! system_output=$(apt-get -o quiet=1 -o "Dir::State::status=$system_database" -o Debug::NoLocking=true -o APT::Get::Fix-Broken=false \
+        -o Dir::Etc::sourcelist=/dev/null -o Dir::Etc::sourceparts=/dev/null -o APT::Default-Release= \
+        -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= check 2>&1); then
+        # A line is "PACKAGE : RELATION but REASON". Further relations and alternatives follow without the package.
+        printf '%s\n' "$system_output" | awk '
+            $2 == ":" { name = $1; sub(/^ *[^ ]+ :/, "") }
+            name == "" || !/^ / { next }
+            { continues = sub(/ or$/, ""); sub(/ but .*/, ""); sub(/^ +/, ""); relation = relation $0 }
+            continues { relation = relation " | "; next }
+            { print name, relation; relation = "" }
+            END { exit name == "" }' || system_apt_refuse
+    fi
+    rm -- "$system_database"
+)
+
 # After a downgrade, dpkg lists the configuration files of the newer version as obsolete. Once the snapshot has removed
 # them, the next upgrade would take them for files that the administrator deleted. dpkg forgets an obsolete file that
 # is missing during an installation.
@@ -265,7 +300,4 @@ system_apt_revert() { # old-package-file...
     system_apt_mark auto $(cat "$system_record/automatic")
     system_apt_mark manual $(awk '$3 == "installed" { print $1 }' "$system_record/states" | grep -vxF -f "$system_record/automatic")
     system_apt_keep_holds
-    [ $# != 0 ] || return 0
-    system_apt_get system_try check
-    [ "$system_status" = 0 ] || system_note "A package has unmet dependencies after the rollback. Run \`apt-get check\` for details."
 }

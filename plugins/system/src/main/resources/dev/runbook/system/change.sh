@@ -38,6 +38,7 @@ system_begin_attempt() {
     rm -f -- "$system_record/reverted"
     if system_has_begun; then rb_mark_changed; fi
     system_await_program
+    system_record_move "$system_record"
     system_close_last_snapshot
 }
 
@@ -51,6 +52,7 @@ system_undo() { # kind record option...
     rb_mark_changed
     : >>"$system_record/notes"
     system_await_program
+    system_record_move "$system_record"
     system_close_last_snapshot
     "system_${system_kind}_undo"
     system_notes=$(awk '!seen[$0]++' "$system_record/notes" | paste -s -d ' ')

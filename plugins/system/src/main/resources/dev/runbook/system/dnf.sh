@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154,SC2086,SC2046 # variables are shared; package names contain no spaces
+# shellcheck shell=sh disable=SC2154,SC2034,SC2086,SC2046 # variables are shared; package names contain no spaces
 # The operations of packages.sh for dnf and rpm. A transaction names a package as NAME.ARCHITECTURE.
 
 # Converts NAME.ARCHITECTURE=VERSION to the form that dnf and rpm accept.
@@ -131,6 +131,31 @@ system_dnf_record_states() {
 system_dnf_commit() {
     system_dnf_request system_run -y
 }
+
+# Prints the violated dependencies and conflicts once the given records are undone. `rpm --test` cannot combine
+# installations and removals, so they are made in a copy of the database.
+system_dnf_list_unmet() ( # scratch-directory record...
+    system_database=$(rpm --eval '%{_dbpath}') system_copy=$1/database
+    shift
+    rm -rf -- "$system_copy"
+    if [ $# != 0 ]; then
+        cp -R -T -- "$system_database/" "$system_copy"
+        system_database=$system_copy
+    fi
+    system_flags='--justdb --nodeps --noscripts --notriggers --noplugins'
+    for system_item; do
+        system_transaction=$(cat "$system_item/transaction")
+        for system_name in $(system_dnf_name $(system_select unpacked)); do
+            rpm --dbpath "$system_copy" -q --quiet -- "$system_name" || continue
+            rpm --dbpath "$system_copy" --erase $system_flags -- "$system_name" >&2
+        done
+        find "$system_item/packages" -name '*.rpm' -exec rpm --dbpath "$system_copy" --install --force --ignoresize $system_flags -- {} + >&2
+    done
+    if ! system_output=$(rpm --dbpath "$system_database" --verify --all --nofiles --noscripts --nodigest --nosignature 2>&1); then
+        printf '%s\n' "$system_output" | sed -n "s/(installed) //; s/^$system_tab//p" | grep . || system_dnf_refuse
+    fi
+    rm -rf -- "$system_copy"
+)
 
 # `dnf history undo` would need the old versions in a repository.
 system_dnf_revert() { # old-package-file...

@@ -17,12 +17,13 @@ system_undo_earlier() { # run earlier-number kind record option...
         # Whoever waits for a program of this record must also wait for a program of the undo.
         ln -f -- "$system_record/lock" "$system_record/earlier/lock"
         cp -- "$system_earlier/own" "$system_record/own"
+        printf '%s\n' "$system_earlier" >"$system_record/source"
         [ "$system_kind" != package ] || system_prepare_opposite_transaction
     fi
     system_begin_snapshot "$(cat "$system_earlier/1/scope")"
     [ "$system_kind" != sysctl ] || system_sysctl_record "$system_snapshot/kernel-before"
     (
-        system_moves=$system_record/moves system_record=$system_record/earlier system_snapshot=''
+        system_revert_record=$system_record system_record=$system_record/earlier system_snapshot=''
         : >>"$system_record/notes"
         system_close_last_snapshot
         "system_${system_kind}_undo"
@@ -63,9 +64,18 @@ system_undo_check() { # run kind record option...
     shift 3
     system_read_options "$@"
     system_has_begun || return 0
-    [ "$system_kind" != package ] || system_check_versions
+    if [ "$system_kind" = package ]; then
+        system_check_versions
+        system_check_dependencies
+    fi
+    system_check_moved_paths
     for system_number in $(system_list_snapshots); do
         set -- "$system_record/$system_number"
+        system_list_taken_ids "$1" | while read -r system_file system_name system_id system_other_name _; do
+            # system_check_accounts reports an entry with the same name.
+            [ "$system_other_name" = "$system_name" ] || rb_report_revert changed "$system_file:$system_other_name" \
+                "the ID $system_id of $system_name in $system_file was given to $system_other_name"
+        done
         while IFS=$system_tab read -r system_path system_class system_owner system_old system_new _; do
             case $system_path in /etc/passwd | /etc/shadow | /etc/group | /etc/gshadow | /etc/sub[ug]id)
                 system_check_accounts "$1"
@@ -98,6 +108,25 @@ system_check_versions() {
     system_describe_transaction | while read -r system_item; do rb_report_revert note "$system_item"; done
 }
 
+# The revert takes back the later package steps of the run first, so the simulation includes them.
+system_check_dependencies() (
+    set --
+    for system_item in $(find "${system_record%/*}" -maxdepth 1 -name 'system-*' ! -name '*.undone*' -printf '%f\n' | sort -rV); do
+        system_item=${system_record%/*}/$system_item
+        if [ -e "$system_item/transaction" ] && [ -e "$system_item/1/before" ] && [ ! -e "$system_item/irreversible" ]; then
+            set -- "$@" "$system_item"
+        fi
+        [ "$system_item" != "$system_record" ] || break
+    done
+    system_scratch=$(mktemp -d)
+    trap 'rm -rf -- "$system_scratch"' EXIT
+    system_simulate_undo "$system_scratch" "$@"
+    while IFS= read -r system_item; do
+        rb_report_revert changed "dependency $system_item" "the revert would break a package ($system_item), because packages were changed"
+        rb_report_revert covers "dependency $system_item"
+    done <"$system_scratch/broken"
+)
+
 # The undo merges the account files, so only the entries of the step must be unchanged.
 system_check_accounts() { # snapshot
     if [ ! -f "$1/old$system_path" ] || [ ! -f "$1/new$system_path" ]; then return 0; fi
@@ -107,20 +136,6 @@ system_check_accounts() { # snapshot
         [ "$system_state" = same ] ||
             rb_report_revert changed "$system_path:$system_name" "the entry of $system_name in $system_path was changed"
         rb_report_revert covers "$system_path:$system_name"
-    done
-}
-
-# Returns what a revert has moved away, such as a home directory.
-system_return_moved_paths() {
-    [ -f "$system_record/moves" ] || return 0
-    tac -- "$system_record/moves" | while IFS=$system_tab read -r system_path system_moved system_parent; do
-        rb_exists "$system_moved" || continue
-        if rb_enter_recorded_parent "$system_path" && { system_is_protected || rb_has_identity . "$system_parent" || rb_is_copy_by_revert .; }; then
-            system_move_away
-            mv -T -- "$system_moved" "$rb_leaf"
-        else
-            system_note "$system_path is still in $system_moved."
-        fi
     done
 }
 

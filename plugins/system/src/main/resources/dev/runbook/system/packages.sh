@@ -147,6 +147,11 @@ system_record_transaction() {
     printf '%s\n' "$system_transaction" >"$system_record/transaction"
     printf '%s\n' "$system_units" >"$system_record/stopped"
     system_list_running_units >"$system_record/running"
+    if [ -n "${system_opt_irreversible-}" ]; then
+        : >"$system_record/irreversible"
+    else
+        system_manager list_unmet "$system_record" >"$system_record/unmet"
+    fi
 }
 
 # The package managers follow links, also in a directory that a package has given to its user.
@@ -206,6 +211,31 @@ system_require_recorded_versions() {
             "Remove the package or install the version of the step, and then continue the rollback"
 }
 
+# Lets the package manager check a copy of its database in which the given records are undone. Writes the dependencies
+# and conflicts that the undo would violate to the file "broken", except those that were violated before the step too.
+system_simulate_undo() { # scratch-directory record...
+    system_manager list_unmet "$@" >"$1/unmet-after"
+    : >"$1/broken"
+    [ -s "$1/unmet-after" ] || return 0
+    system_manager list_unmet "$1" >"$1/unmet-anyway"
+    [ ! -f "$system_record/unmet" ] || cat "$system_record/unmet" >>"$1/unmet-anyway"
+    awk 'FILENAME == ARGV[1] { seen[$0]++; next } !seen[$0]++' "$1/unmet-anyway" "$1/unmet-after" >"$1/broken"
+}
+
+# The undo passes through inconsistent states, so it has to override the package manager's own checks.
+system_require_intact_dependencies() {
+    system_simulate_undo "$system_record" "$system_record"
+    [ ! -s "$system_record/broken" ] ||
+        rb_fail "restoring the earlier packages would break a package ($(sed '$!s/$/;/' "$system_record/broken" | paste -s -d ' '))," \
+            "because packages were changed after the step. Take that change back, and then continue the rollback"
+}
+
+# Succeeds if rb_path is in a directory that the step has created, and that the undo will move away.
+system_is_in_new_directory() {
+    WANTED=$rb_path awk -F '\t' '$2 == "names" && $4 == "-" && index(ENVIRON["WANTED"], $1 "/") == 1 { found = 1 }
+        END { exit !found }' "$system_record/1/changes"
+}
+
 # The package manager silently replaces or purges an edited file, and replaces a new file at a path that only the old
 # version has.
 system_retain_edited_package_files() {
@@ -217,7 +247,14 @@ system_retain_edited_package_files() {
         case $system_path in /etc/* | [!/]*) continue ;; esac
         [ -f "$system_path" ] || continue
         rb_enter_parent "$system_path" || continue
-        [ -z "$(find "$rb_leaf" -maxdepth 0 -type f -cnewer "$system_record/1/ended")" ] || system_retain_copy
+        if [ ! -L "$rb_leaf" ] && system_is_in_new_directory; then
+            # The file is a part of the data, such as a database that came with the package.
+            system_begin_move
+            system_retain_copy
+            system_end_move
+        elif [ -n "$(find "$rb_leaf" -maxdepth 0 -type f -cnewer "$system_record/1/ended")" ]; then
+            system_retain_copy
+        fi
     done
 }
 
@@ -227,7 +264,9 @@ system_package_undo() {
     if [ ! -e "$system_record/reverted" ]; then
         system_manager await_lock
         system_require_recorded_versions
+        system_require_intact_dependencies
         system_require_trusted_links
+        system_restore_removed_accounts
         system_control_units stop $(system_list_units_of $(system_select added) | grep -vxF -f "$system_record/running")
         system_retain_edited_package_files
         # The scripts that run during the undo have side effects too.

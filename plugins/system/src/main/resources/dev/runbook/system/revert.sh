@@ -77,14 +77,6 @@ system_retain_copy() {
     system_note "$rb_path was changed after the step. That version is now in $system_location."
 }
 
-system_move_away() {
-    rb_exists "$rb_leaf" || return 0
-    if rmdir -- "$rb_leaf" 2>/dev/null; then return 0; fi
-    system_location=$(rb_retain_path "$rb_path")
-    [ -z "${system_moves-}" ] || printf '%s\t%s\t%s\n' "$rb_path" "$system_location" "$(stat -c %i:%.9W .)" >>"$system_moves"
-    system_note "$rb_path is now in $system_location."
-}
-
 system_note_later_change() {
     if rb_exists "$rb_leaf"; then set -- changed; else set -- removed; fi
     system_note "$rb_path was $1 after the step, and the rollback left it that way."
@@ -96,8 +88,11 @@ system_revert_snapshots() {
         [ ! -e "$1/reverted" ] || continue
         if [ ! -e "$1/emptied" ]; then
             system_require_free_old_ids "$1"
-            system_settle_later_data "$1"
+            system_list_new_users "$1" >"$1/users"
+            while read -r system_name system_uid; do system_require_no_process "$system_name" "$system_uid"; done <"$1/users"
+            # A new directory goes first, so that it takes its data along in one piece.
             system_remove_created_paths "$1"
+            system_settle_later_data "$1"
             : >"$1/emptied"
         fi
         system_restore_account_files "$1"
@@ -112,8 +107,6 @@ system_revert_snapshots() {
 # Deals with the files that accounts have written since the step. In a directory that returns to its previous owner, they
 # go to that owner. The other files of a new user are moved away, because the next account gets the same UID.
 system_settle_later_data() { # snapshot
-    system_list_new_users "$1" >"$1/users"
-    while read -r system_name system_uid; do system_require_no_process "$system_name" "$system_uid"; done <"$1/users"
     system_write_listing "$1" now
     awk -F '\t' -v OFS='\t' '
         FILENAME == ARGV[1] { split($0, a, " "); removed[a[2]]; next }

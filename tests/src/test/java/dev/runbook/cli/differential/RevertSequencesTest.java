@@ -220,7 +220,7 @@ class RevertSequencesTest {
         }
     }
 
-    private static PlanResult.PreparedPlan addFailingStep(PlanResult.PreparedPlan prepared) {
+    static PlanResult.PreparedPlan addFailingStep(PlanResult.PreparedPlan prepared) {
         var plan = prepared.plan();
         var command = new RunCommandAction(
                 List.of("false"),

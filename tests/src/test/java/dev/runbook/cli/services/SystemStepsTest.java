@@ -176,6 +176,7 @@ class SystemStepsTest {
     - copy: {dest: /etc/demo.d/site, content: configured}
     - service: {name: demo, state: restarted}
     """, Ending.SUCCEEDED);
+        run("runuser -u demo -- sh -ec 'cd /var/lib/demo; mkdir tables; echo rows >tables/orders'");
         run(describe + " >/root/applied; rm /run/demo.loaded");
 
         var reverted = applied.revert().call();
@@ -186,6 +187,29 @@ class SystemStepsTest {
         assertThat(reapplied.ending()).as(reapplied.details()).isEqualTo(Ending.SUCCEEDED);
         assertThat(run(describe + " | diff /root/applied - || :")).isEmpty();
         assertThat(run("cat /run/demo.loaded")).isEqualTo("configured");
+        assertThat(run("cat /run/demo.orders"))
+                .as("the data at the start of the service")
+                .isEqualTo("rows");
+    }
+
+    @Test
+    void refusesRevertThatBreaksLaterRpm() throws Exception {
+        run("reset");
+        var applied = apply("- package: {name: demo-lib, use: dnf}\n", Ending.SUCCEEDED);
+        run("rpm -i --noscripts /srv/rpm/noarch/demo-2-*");
+
+        var refused = applied.revert().call();
+        assertThat(refused.ending()).as(refused.details()).isEqualTo(Ending.REFUSED);
+        assertThat(refused.details()).contains("demo-lib is needed by demo-2-1.noarch");
+
+        run("rpm -q demo-lib; rpm -e --noscripts demo");
+        var reverted = applied.revert().call();
+        assertThat(reverted.ending()).as(reverted.details()).isEqualTo(Ending.SUCCEEDED);
+
+        run("rpm -i --noscripts /srv/rpm/noarch/demo-1-*");
+        var removed = apply("- package: {name: demo, state: absent, use: dnf}\n", Ending.SUCCEEDED);
+        run("rpm -i /root/next.rpm");
+        assertThat(removed.revert().call().details()).contains("would break a package", "obsoleted by demo-next");
     }
 
     @Test

@@ -14,7 +14,7 @@ build() { # name version [deb-field rpm-field]
     echo "$2" | tee "$root/usr/bin/$1" >"$root/etc/$1.conf"
     case $1 in
         demo)
-            printf '[Service]\nUser=demo\nExecStartPre=-+/bin/cp /etc/demo.d/site /run/demo.loaded\nExecStart=/bin/sleep 9999\n[Install]\nWantedBy=multi-user.target\n' >"$root/usr/lib/systemd/system/demo.service"
+            printf '[Service]\nUser=demo\nExecStartPre=-+/bin/cp /etc/demo.d/site /run/demo.loaded\nExecStartPre=-+/bin/cp /var/lib/demo/tables/orders /run/demo.orders\nExecStart=/bin/sleep 9999\n[Install]\nWantedBy=multi-user.target\n' >"$root/usr/lib/systemd/system/demo.service"
             install=$after_install purge=$after_purge
             [ "$2" = 1 ] || echo added >"$root/etc/demo.added"
             ;;
