@@ -26,8 +26,9 @@ import java.util.stream.IntStream;
  * the items may be computed later.
  *
  * @param step the index of the first step in the loop
+ * @param hidesItems whether the names of the steps give the position of an item instead of its value
  */
-record LoopReader(InputExpressionResolver resolver, int step, Consumer<Problem> problems) {
+record LoopReader(InputExpressionResolver resolver, int step, boolean hidesItems, Consumer<Problem> problems) {
     private static final ExpressionType DYNAMIC = new ExpressionType.DynamicType();
 
     /** A placeholder iteration, used to validate the steps of a loop whose list is unknown, invalid or empty. */
@@ -122,7 +123,7 @@ record LoopReader(InputExpressionResolver resolver, int step, Consumer<Problem> 
 
     /** Returns a loop item as text, if it is a single line that is the same on all hosts. */
     private Optional<String> findItemLabel(VariableDefinition item, SourcePosition position) {
-        return resolver.isSameOnAllHosts(item.references())
+        return !hidesItems && resolver.isSameOnAllHosts(item.references())
                         && item.evaluate(resolver.createScope(), position)
                                 instanceof EvaluationResult.EvaluatedValue(var value)
                 ? ScalarFormatter.of(value).filter(text -> text.lines().count() == 1)

@@ -166,9 +166,6 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             argv = prepend(List.of("sh", "-c", "printf %s \"$0\" | \"$@\"", input), argv);
         }
         var environment = TaskEvaluator.readEnvironment(scope);
-        if (scope.findFlag("no_log").orElse(false)) {
-            requireLiteralArguments(environment);
-        }
         if (!environment.isEmpty() && new TaskUser(scope).findOtherUser().isPresent()) {
             // Variables such as LD_PRELOAD must not reach the programs that still run as root, so the variables
             // get other names until the switch. An argument would show a secret in the process list.
@@ -197,8 +194,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 declaresNoChange
                         ? new CommandSideEffect.ReversibleSideEffect(RunCommandAction.NO_UNDO_COMMAND)
                         : new CommandSideEffect.PermanentSideEffect(),
-                Optional.of("run a command whose output is hidden")
-                        .filter(_ -> scope.findFlag("no_log").orElse(false)),
+                Optional.empty(),
                 Optional.of(CommandOptions.of(environment, List.of(0))));
         var fields = new HashMap<>(
                 Map.of("failed", "(" + RESULT + ".code != 0)", "cmd", DeferredValues.format(usesShell ? line : argv)));
@@ -223,21 +219,6 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 .map(paths ->
                         createReadAction("check whether " + paths + " exists", directory, "creates", creates, removes));
         return new Outcome.Command(action, Outcome.Preview.declaredBy(scope), true, fields, Map.of(), skipCheck);
-    }
-
-    /** The journal stores a command for {@code resume}, so a hidden command may have only the text of its playbook. */
-    private void requireLiteralArguments(Map<String, SecretText> environment) {
-        var written = new ArrayList<>(List.of(scope.task.getCall().value()));
-        scope.task.find("args").ifPresent(written::add);
-        if (environment.values().stream()
-                .anyMatch(value -> value.findPlainText().isPresent())) {
-            written.addAll(scope.task.listInherited("environment"));
-        }
-        if (written.stream().flatMap(YamlValue::streamScalars).anyMatch(YamlValue.Scalar::isTemplate)) {
-            throw Refusals.unsupported(
-                    "`no_log` on a command whose variables the journal would store",
-                    "encrypt the secret with Ansible Vault, pass it under `environment`, and remove `no_log`");
-        }
     }
 
     /** The command module expands environment variables and a leading tilde, and leaves an unknown variable as it is. */

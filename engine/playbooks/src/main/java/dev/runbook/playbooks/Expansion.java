@@ -1,5 +1,6 @@
 package dev.runbook.playbooks;
 
+import dev.runbook.language.Concealment;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
@@ -216,23 +217,27 @@ final class Expansion {
         try {
             work.run();
         } catch (JinjaException e) {
-            report(e, source.position(), "");
+            report(e, source.position(), "", Concealment.NONE);
         } catch (IllegalArgumentException e) {
-            report(Refusals.create("invalid-value", String.valueOf(e.getMessage()), ""), source.position(), "");
+            report(Refusals.create("invalid-value", String.valueOf(e.getMessage()), ""), source.position(), "", Concealment.NONE);
         }
     }
 
     void report(JinjaException failure, Task task, String host) {
+report(failure, task, host, Concealment.NONE);
+}
+
+void report(JinjaException failure, Task task, String host, Concealment concealment) {
         report(
                 failure,
                 task.own().position(),
-                "task \"" + task.describe() + "\"" + (host.isEmpty() ? "" : " on " + host) + ": ");
+                "task \"" + task.describe() + "\"" + (host.isEmpty() ? "" : " on " + host) + ": ", concealment);
     }
 
     /** Reports a problem once, for the first host and item that have it. */
-    private void report(JinjaException failure, SourcePosition position, String prefix) {
+    private void report(JinjaException failure, SourcePosition position, String prefix, Concealment concealment) {
         failures++;
-        var problem = ExpressionErrors.translate(failure, "", "expression-failed", position);
+        var problem = concealment.applyTo(ExpressionErrors.translate(failure, "", "expression-failed", position));
         if (!problem.code().equals(Refusals.FOLLOW_ON) && reported.add(List.of(problem.where(), problem.code()))) {
             problems.add(problem.withSummary(prefix + problem.summary()));
         }

@@ -64,23 +64,6 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                         .convertParameters(type, values, scope.task.own().position())
                         .orElseThrow(() -> JinjaException.of(JinjaException.Kind.INVALID, problems.getFirst())));
         var otherUser = new TaskUser(scope).findOtherUser();
-        boolean hasPlainText = module.equals("template")
-                || (module.equals("copy") && values.containsKey("src") && !isRemote)
-                || Stream.of("content", "line", "block", "replace", "password", "body")
-                        .anyMatch(name -> values.get(name) instanceof String)
-                || (values.get("url") instanceof String url && url.matches(".*[@?].*"))
-                || (values.get("headers") instanceof Map<?, ?> headers
-                        && headers.values().stream().anyMatch(String.class::isInstance));
-        if (hasPlainText && scope.findFlag("no_log").orElse(false)) {
-            throw Refusals.unsupported(
-                    "`no_log` on a task whose text the plan would show",
-                    "encrypt the secret variables with Ansible Vault, and remove `no_log`");
-        }
-        if (hasPlainText && !scope.findFlag("diff").orElse(true)) {
-            throw Refusals.unsupported(
-                    "`diff: false` on a task whose text the plan would show",
-                    "encrypt the secret variables with Ansible Vault, and remove `diff`");
-        }
         if (type.outputs().stream().anyMatch(StepOutputDeclaration::atRunTime)) {
             if (otherUser.isPresent()
                     && !TaskEvaluator.readEnvironment(scope).keySet().stream()

@@ -1,5 +1,6 @@
 package dev.runbook.playbooks;
 
+import dev.runbook.language.Concealment;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.model.SecretText;
@@ -38,7 +39,7 @@ record TaskEvaluator(TaskScope scope) {
             "port", "",
             "connection", "");
 
-    private static final String HIDDEN_FAILURE = "the task failed, and `no_log` hides its message";
+    
 
     /** The modules for which no step type stands. */
     private static final List<String> OWN_MODULES = List.of("""
@@ -236,7 +237,7 @@ record TaskEvaluator(TaskScope scope) {
                         .flatMap(scope::evaluateArgument)
                         .orElse("`" + String.valueOf(condition.toJavaValue()).strip() + "` is false");
                 return new Outcome.Failure(scope.expansion.branches.toMessage(
-                        scope.findFlag("no_log").orElse(false) ? HIDDEN_FAILURE : message));
+                        scope.findFlag("no_log").orElse(false) ? Concealment.HIDDEN_FAILURE : message));
             }
         }
         return new Outcome.Passed();
@@ -252,7 +253,7 @@ record TaskEvaluator(TaskScope scope) {
             return new Outcome.Passed();
         }
         if (scope.findFlag("no_log").orElse(false)) {
-            return new Outcome.Failure(RunTimeText.of(HIDDEN_FAILURE));
+            return new Outcome.Failure(RunTimeText.of(Concealment.HIDDEN_FAILURE));
         }
         var message = find.apply("var")
                 .map(name -> {

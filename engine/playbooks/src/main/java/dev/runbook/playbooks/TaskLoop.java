@@ -1,5 +1,7 @@
 package dev.runbook.playbooks;
 
+import dev.runbook.language.Concealment;
+import java.util.function.Supplier;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.formats.jinja.DeferredValues;
 import dev.runbook.formats.jinja.JinjaException;
@@ -144,14 +146,17 @@ record TaskLoop(TaskScope scope) {
     }
 
     /** Returns the name of the task for a plan, with the item if that is short and plain. */
-    String describe(Map<String, Object> locals) {
-        var task = scope.task;
+    String describe(Map<String, Object> locals, Concealment concealment) {
+var task = scope.task;
+if (!locals.isEmpty() && (concealment == Concealment.ALL_VALUES || (findControl("label").isEmpty() && mayWriteItem(locals)))) {
+return task.describe();
+}
         var name = task.find("name")
                 .filter(value -> value instanceof Scalar scalar && scalar.isTemplate())
                 .flatMap(this::findPlainText)
                 .map(text -> task.findRole().map(role -> role.name() + " : ").orElse("") + text)
                 .orElseGet(task::describe);
-        var label = locals.isEmpty() || task.findInherited("no_log").isPresent()
+        var label = locals.isEmpty() 
                 ? Optional.<String>empty()
                 : findControl("label")
                         .map(this::findPlainText)
@@ -163,7 +168,14 @@ record TaskLoop(TaskScope scope) {
                         .orElse("");
     }
 
-    private Optional<String> findPlainText(YamlValue value) {
+    private boolean mayWriteItem(Map<String, Object> locals) {
+var variable = String.valueOf(locals.get("ansible_loop_var"));
+// The arguments under `args` are already evaluated, so they no longer show where the item goes.
+Supplier<Boolean> check = () -> scope.task.getModule().matches("copy|lineinfile|blockinfile|replace") && (scope.task.find("args").isPresent() || Concealment.mayWriteLoopItem(scope.readArguments(), variable));
+return scope.expansion.branches.explore(Condition.ALWAYS, check).stream().anyMatch(branch -> branch.value().orElse(true));
+}
+
+private Optional<String> findPlainText(YamlValue value) {
         var found = scope.expansion.branches.explore(Condition.ALWAYS, () -> scope.evaluate(value));
         return found.size() == 1 ? found.getFirst().value().flatMap(TaskLoop::toPlainText) : Optional.empty();
     }

@@ -1,5 +1,6 @@
 package dev.runbook.playbooks;
 
+import dev.runbook.language.Concealment;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
@@ -62,6 +63,7 @@ final class TaskRun {
     private final boolean isRescued;
     private final Optional<String> register;
     private String name;
+private Concealment concealment = Concealment.NONE;
     private Optional<InventoryHost> delegate = Optional.empty();
 
     TaskRun(
@@ -87,7 +89,8 @@ final class TaskRun {
     }
 
     void run(Condition base) {
-        int failures = expansion.countFailures();
+        concealment = createScope(Map.of()).findConcealment();
+int failures = expansion.countFailures();
         var results = new LinkedHashMap<Condition, Map<Object, Object>>();
         if (!TaskLoop.hasLoop(task)) {
             results.put(base, runItem(base, Map.of()));
@@ -172,7 +175,7 @@ final class TaskRun {
                             "the variables of the task are defined",
                             RunTimeText.of(failure.reason()));
                 } else if (branch.condition().isAlways() || !branches.isFalseNow(branch.condition())) {
-                    expansion.report(failure, task, state.name());
+                    expansion.report(failure, task, state.name(), concealment);
                 } else {
                     // No host takes this branch now, so the task needs no support unless the run gets there.
                     var message = "the plan has assumed that this task is skipped, because " + failure.reason();
@@ -184,7 +187,9 @@ final class TaskRun {
     }
 
     private Map<Object, Object> runItem(Condition base, Map<String, Object> locals) {
-        name = new TaskLoop(createScope(locals)).describe(locals);
+        var scope = createScope(locals);
+concealment = scope.findConcealment();
+name = new TaskLoop(scope).describe(locals, concealment);
         var results = new LinkedHashMap<Condition, Map<Object, Object>>();
         for (var branch : explore(base, () -> new TaskEvaluator(createScope(locals)).evaluate())) {
             var evaluation = branch.value().orElseThrow();
@@ -230,7 +235,7 @@ final class TaskRun {
                 result.put("failed", true);
                 failureText = text;
             }
-            case Outcome.Prefetch(var action) -> expansion.prefetch(action, condition);
+            case Outcome.Prefetch(var action) -> expansion.prefetch(concealment == Concealment.ALL_VALUES ? action.conceal() : action, condition);
             case Outcome.Change(var type, var parameters, var flags) -> {
                 // The run cannot tell a later task that such a step has failed, so only an unobserved failure is
                 // ignored.
@@ -475,7 +480,7 @@ final class TaskRun {
             if (isRescued) {
                 receivers.forEach(host -> host.failures.add(failed));
             } else if (failed.isAlways()) {
-                expansion.report(Refusals.create("assertion-failed", failureText.toString(), ""), task, state.name());
+                expansion.report(Refusals.create("assertion-failed", failureText.toString(), ""), task, state.name(), concealment);
             } else {
                 writeCheck(failed, "the task succeeds", failureText);
             }
@@ -534,13 +539,12 @@ final class TaskRun {
                 new Branches.Result(describeTask(), delegate.orElse(state.host).name(), sample));
     }
 
-    private static HostTask toHostTask(
+    private HostTask toHostTask(
             String id, Condition condition, String description, Optional<CommandResult> sample) {
         return new HostTask(
                 id,
                 Optional.of(condition).filter(holds -> !holds.isAlways()).map(Condition::toJinja),
-                description,
-                sample);
+                description, sample, concealment);
     }
 
     private void writeCommand(
@@ -561,7 +565,8 @@ final class TaskRun {
     }
 
     private void writeCheck(Condition failed, String expectation, RunTimeText message) {
-        write(ActionStep.CHECK, new ControllerEvaluatedAction.Fail(expectation, message), failed, "");
+        var shown = concealment == Concealment.ALL_VALUES ? RunTimeText.of(Concealment.HIDDEN_FAILURE) : message;
+write(ActionStep.CHECK, new ControllerEvaluatedAction.Fail(expectation, shown), failed, "");
     }
 
     private void write(ActionStep type, Action action, Condition condition, String description) {

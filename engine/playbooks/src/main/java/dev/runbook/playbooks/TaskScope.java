@@ -1,5 +1,6 @@
 package dev.runbook.playbooks;
 
+import dev.runbook.language.Concealment;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.formats.jinja.DeferredValues;
 import dev.runbook.formats.jinja.JinjaException;
@@ -328,7 +329,19 @@ final class TaskScope {
                                 task.findInherited(key).orElseThrow(), key + " must be true or false")));
     }
 
-    /** Returns whether all conditions hold. Each is a condition or a list of conditions. */
+    /** Evaluates {@code no_log} and {@code diff}. A value that is invalid or not yet known hides what the keyword can hide. */
+Concealment findConcealment() {
+if (mayHaveFlag("no_log", true)) {
+return Concealment.ALL_VALUES;
+}
+return mayHaveFlag("diff", false) ? Concealment.FILE_CONTENT : Concealment.NONE;
+}
+
+private boolean mayHaveFlag(String key, boolean value) {
+return task.findInherited(key).isPresent() && expansion.branches.explore(Condition.ALWAYS, () -> with(Map.of()).findFlag(key).orElse(!value)).stream().anyMatch(branch -> branch.value().orElse(value) == value);
+}
+
+/** Returns whether all conditions hold. Each is a condition or a list of conditions. */
     boolean holds(List<YamlValue> conditions) {
         return conditions.stream()
                 .flatMap(value -> Task.listItems(Optional.of(value)).stream())

@@ -1,5 +1,6 @@
 package dev.runbook.system;
 
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.SimulatedHost;
@@ -23,7 +24,7 @@ record ChecksumListQuery(String algorithm, List<String> command) implements Plug
 
     @Override
     public HostQueryResult simulate(SimulatedHost host) {
-        host.recordAssumption("assuming that " + command.getLast() + " has a checksum for the download");
+        host.recordAssumption("assuming that " + SecretMasker.maskSecrets(command.getLast()) + " has a checksum for the download");
         return new HostQueryResult.TextResult("0".repeat(Checksum.countDigits(algorithm)));
     }
 

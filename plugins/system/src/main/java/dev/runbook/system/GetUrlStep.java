@@ -1,5 +1,6 @@
 package dev.runbook.system;
 
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.PathAction;
@@ -175,7 +176,7 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
         }
         Function<String, StepPlan> refuse = reason -> context.createPlanningFailure(
                 "no-checksum",
-                "cannot get the checksum of " + parameters.fileName() + " from " + value + ": " + reason,
+                "cannot get the checksum of " + parameters.fileName() + " from " + SecretMasker.maskSecrets(value) + ": " + reason,
                 "correct the URL, or write the digest itself in `checksum`");
         return switch (context.findResult(query.get()).orElse(new HostQueryResult.NotFoundResult())) {
             case HostQueryResult.TextResult(var list) ->

@@ -1,5 +1,6 @@
 package dev.runbook.system;
 
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.action.PluginProbe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.action.ShellScript;
@@ -13,7 +14,7 @@ record HttpProbe(String url) implements PluginProbe {
 
     @Override
     public String describe() {
-        return url + " returns HTTP 200";
+        return SecretMasker.maskSecrets(url) + " returns HTTP 200";
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.runbook.system;
 
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.RunTimeExpression;
@@ -130,7 +131,7 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
                 Optional.empty(),
                 context.timeoutOrDefault(Duration.ofSeconds(30)),
                 new RunCommandAction.CommandSideEffect.NoSideEffect(),
-                Optional.of("send " + parameters.method() + " " + parameters.url()),
+                Optional.of("send " + parameters.method() + " " + SecretMasker.maskSecrets(parameters.url().toString())),
                 Optional.of(options))));
     }
 

@@ -408,16 +408,11 @@ class PlaybooksTest extends LocalShellsTestBase {
             {include_tasks: other.yml, become_user: daemon}          | become_user
             {shell: 'true', args: {creates: $DATA/x}}                | $NAME
             {debug: {var: '{{ item }}'}, loop: [1 + 1]}              | computed
-            {copy: {content: x, dest: DIR/x}, no_log: true}          | no_log
-            {shell: 'echo {{ expected }}', no_log: true}             | no_log
-            {uri: {url: 'http://localhost/?key=x'}, no_log: true}    | no_log
             {command: 'true', vars: {ansible_user: daemon}}          | ansible_user
             {command: 'true', vars: {ansible_connection: ssh}}       | ansible_connection
             {lineinfle: {path: DIR/x, line: x}}                      | did you mean lineinfile?
             {command: 'true', become_flags: -i}                                                | become_flags
             {command: 'true', args: {chdir: '~'}}                                              | ~
-            {copy: {src: runbook.yml, dest: DIR/x}, no_log: true}                              | no_log
-            {copy: {content: x, dest: DIR/x}, diff: false}                                     | diff: false
             {command: 'true', register: r, failed_when: r.delta is defined}                    | delta
             {copy: {content: x, dest: DIR/x}, register: r, changed_when: r.dest is defined} | dest
             {copy: {content: x, dest: DIR/x}, register: r, until: r is not changed}            | repeating copy

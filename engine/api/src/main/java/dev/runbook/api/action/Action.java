@@ -156,4 +156,17 @@ public sealed interface Action
     default boolean isTransfer() {
         return false;
     }
+
+    /**
+     * Returns the same action for a private file or a task with {@code no_log}. Its description has no file content,
+     * command line or URL. Journals still store these values. Override this method if {@link #describe} quotes them.
+     */
+    default Action conceal() {
+        return this;
+    }
+
+    /** Returns whether {@link #conceal} has changed this action. */
+    default boolean isConcealed() {
+        return false;
+    }
 }

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param discardsOutput whether the output is neither stored nor reported
  * @param request the request to send, if the command is curl
  * @param resultName the name under which the host stores the result, if later steps can use the result
+ * @param concealed true after {@link Action#conceal}, and otherwise empty. Later steps can still use the result.
  */
 public record CommandOptions(
         Map<String, SecretText> environment,
@@ -28,7 +29,7 @@ public record CommandOptions(
         boolean discardsOutput,
         Optional<RetryPolicy> retry,
         Optional<HttpRequest> request,
-        Optional<String> resultName) {
+        Optional<String> resultName, Optional<Boolean> concealed) {
     /**
      * The policy for retrying a user-defined command.
      *
@@ -62,7 +63,11 @@ public record CommandOptions(
         }
     }
 
-    public CommandOptions {
+    public CommandOptions(Map<String, SecretText> environment, List<Integer> okCodes, boolean repeatable, boolean discardsOutput, Optional<RetryPolicy> retry, Optional<HttpRequest> request, Optional<String> resultName) {
+this(environment, okCodes, repeatable, discardsOutput, retry, request, resultName, Optional.empty());
+}
+
+public CommandOptions {
         environment = Collections.unmodifiableSortedMap(new TreeMap<>(environment));
         okCodes = List.copyOf(okCodes);
     }
@@ -74,8 +79,12 @@ public record CommandOptions(
     }
 
     public CommandOptions withResultName(String name) {
-        return new CommandOptions(environment, okCodes, repeatable, discardsOutput, retry, request, Optional.of(name));
-    }
+        return new CommandOptions(environment, okCodes, repeatable, discardsOutput, retry, request, Optional.of(name), concealed);
+}
+
+CommandOptions conceal() {
+return new CommandOptions(environment, okCodes, repeatable, discardsOutput, retry, request, resultName, Optional.of(true));
+}
 
     /**
      * Returns the options for the command that undoes this command. The undo command gets the same environment
@@ -83,7 +92,7 @@ public record CommandOptions(
      */
     CommandOptions toUndoOptions() {
         return new CommandOptions(
-                environment, List.of(0), false, discardsOutput, Optional.empty(), Optional.empty(), Optional.empty());
+                environment, List.of(0), false, discardsOutput, Optional.empty(), Optional.empty(), Optional.empty(), concealed);
     }
 
     Stream<SecretText> streamValuesThatMayContainSecrets() {

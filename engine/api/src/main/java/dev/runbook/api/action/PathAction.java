@@ -133,7 +133,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
     public PathAction keepingExisting(boolean keeps) {
         requireSupport("keepingExisting", !keeps || isWrite());
         return with(new WriteOptions(
-                keeps, options.validator(), options.expectedSha256(), options.workPath(), options.permanentChange()));
+                keeps, options.validator(), options.expectedSha256(), options.workPath(), options.permanentChange(), options.concealed()));
     }
 
     /**
@@ -153,7 +153,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 other,
                 options.expectedSha256(),
                 options.workPath(),
-                options.permanentChange()));
+                options.permanentChange(), options.concealed()));
     }
 
     /**
@@ -168,7 +168,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 options.validator(),
                 Optional.of(sha256),
                 options.workPath(),
-                options.permanentChange()));
+                options.permanentChange(), options.concealed()));
     }
 
     /**
@@ -184,7 +184,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 options.validator(),
                 options.expectedSha256(),
                 Optional.of(workPath),
-                options.permanentChange()));
+                options.permanentChange(), options.concealed()));
     }
 
     /** Makes a rollback keep the change, and report it as a {@link RollbackStrategy.PermanentChange}. */
@@ -194,7 +194,17 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 options.validator(),
                 options.expectedSha256(),
                 options.workPath(),
-                Optional.of(difference)));
+                Optional.of(difference), options.concealed()));
+    }
+
+    @Override
+    public PathAction conceal() {
+        return with(new WriteOptions(options.keepsExisting(), options.validator(), options.expectedSha256(), options.workPath(), options.permanentChange(), Optional.of(true)));
+    }
+
+    @Override
+    public boolean isConcealed() {
+        return options.concealed().orElse(false);
     }
 
     private PathAction with(WriteOptions other) {
@@ -224,7 +234,8 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                                         : "copy " + copy.source()
                                                 + (copy.fileName().isEmpty() ? "/" : "") + " to ")
                                 + subject;
-                    case Edit edit -> "edit " + subject + ": " + edit.edit().describe();
+                    case Edit _ when isConcealed() -> "edit " + subject;
+case Edit edit -> "edit " + subject + ": " + edit.edit().describe();
                     case WorkFile _ -> "install " + path;
                     case TreeAttributes _ -> "set the attributes of everything in " + subject;
                     case Directory _ -> "ensure that directory " + path + " exists" + attributes.describe();

@@ -9,18 +9,23 @@ import java.util.Optional;
  * The conditions under which a {@link PathAction} writes a file. The methods of that action set and explain them.
  *
  * @param permanentChange the sentence with which a rollback reports that it keeps the change
+ * @param concealed true after {@link Action#conceal}, and otherwise empty
  */
 public record WriteOptions(
         boolean keepsExisting,
         Optional<Validator> validator,
         Optional<String> expectedSha256,
         Optional<String> workPath,
-        Optional<String> permanentChange) {
+        Optional<String> permanentChange, Optional<Boolean> concealed) {
     public static final WriteOptions NONE =
             new WriteOptions(false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /** The value of {@code expectedSha256} for a file that must not exist. */
     public static final String MISSING = "missing";
+
+public WriteOptions(boolean keepsExisting, Optional<Validator> validator, Optional<String> expectedSha256, Optional<String> workPath, Optional<String> permanentChange) {
+this(keepsExisting, validator, expectedSha256, workPath, permanentChange, Optional.empty());
+}
 
     /**
      * A command that must accept new content before it replaces the file.

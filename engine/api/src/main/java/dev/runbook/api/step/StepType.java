@@ -128,4 +128,12 @@ public interface StepType<P extends Record> {
     default Facts predictFacts(StepContext context) {
         return context.facts();
     }
+
+    /**
+     * Returns whether a plan shows this step's changes to files that not every user can read. Return true only if the
+     * step knows the format of those files, and edits settings that are not secret.
+     */
+    default boolean showsChangesToPrivateFiles() {
+        return false;
+    }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.runtime.execute;
 
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.Facts;
@@ -35,7 +36,10 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
     /** The start of a revert's name. The ID of the reverted run follows. */
     public static final String NAME_PREFIX = "Revert of run ";
 
-    private record HostRevert(Map<Position, HostPlan> steps, List<Problem> problems) {}
+    /** Marks a step that takes back a concealed change, so that the revert of the revert has no diff either. */
+private static final StepExecutionRole CONCEALED = new StepExecutionRole("CONCEALED");
+
+private record HostRevert(Map<Position, HostPlan> steps, List<Problem> problems) {}
 
     public Planner.PlanningResult build(RunIdentity identity, Facts facts) {
         var problems = new ArrayList<Problem>();
@@ -62,7 +66,9 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
         merged.forEach((position, hosts) -> {
             var source = state.plan().orElseThrow().steps().get(position.source());
             var name = (position.rank() == 0 ? "Revert: " : "After the revert: ") + source.name();
-            steps.add(new PlannedStep(steps.size(), name, source.type(), Set.of(), hosts, false, true));
+            boolean isConcealed = source.roles().contains(CONCEALED) || source.actions().values().stream().flatMap(List::stream).anyMatch(Action::isConcealed);
+hosts.replaceAll((_, plan) -> plan.withoutDiffsOf(_ -> isConcealed));
+steps.add(new PlannedStep(steps.size(), name, source.type(), isConcealed ? Set.of(CONCEALED) : Set.of(), hosts, false, true));
         });
         var scheduled = new ArrayList<>(
                 new RollbackRestartScheduler(steps, facts, identity, problems::add).deferRollbackRestarts());

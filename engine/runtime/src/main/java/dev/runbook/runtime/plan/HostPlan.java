@@ -1,5 +1,6 @@
 package dev.runbook.runtime.plan;
 
+import java.util.function.Predicate;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.PredictedHostState;
@@ -62,7 +63,13 @@ public record HostPlan(
         return action.hasEffectToUndo() && !action.isTransfer();
     }
 
-    /** Adds a note, unless the note is empty. */
+    /** Replaces the diffs of the selected paths by a note. */
+public HostPlan withoutDiffsOf(Predicate<String> isHidden) {
+var shown = diffs.stream().filter(diff -> !isHidden.test(diff.path())).toList();
+return shown.size() == diffs.size() ? this : new HostPlan(actions, notes, shown, triggers, guard).withNote("no diff is shown, because the file is private, or `no_log` or `diff: false` hides it");
+}
+
+/** Adds a note, unless the note is empty. */
     HostPlan withNote(String note) {
         var all = Stream.concat(notes.stream(), Stream.of(note).filter(text -> !text.isEmpty()));
         return new HostPlan(actions, all.toList(), diffs, triggers, guard);

@@ -1,5 +1,6 @@
 package dev.runbook.runtime.plan;
 
+import java.util.function.BiFunction;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.ConfirmationPrompt;
@@ -112,9 +113,12 @@ public record PlannedStep(
     }
 
     PlannedStep withoutDiffs() {
-        var changed = new LinkedHashMap<>(hosts);
-        changed.replaceAll(
-                (_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of(), plan.triggers(), plan.guard()));
+return mapHosts((_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of(), plan.triggers(), plan.guard()));
+}
+
+PlannedStep mapHosts(BiFunction<String, HostPlan, HostPlan> change) {
+var changed = new LinkedHashMap<>(hosts);
+changed.replaceAll(change);
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 

@@ -1,5 +1,7 @@
 package dev.runbook.runtime.plan;
 
+import dev.runbook.language.StepWhenCondition.TaskCondition.HostTask;
+import dev.runbook.language.Concealment;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
@@ -74,6 +76,7 @@ public final class Planner {
     private final CommandOutputRegistrar results = new CommandOutputRegistrar();
     private final NotificationTracker notifications = new NotificationTracker();
     private final GuardPlanner guards = new GuardPlanner();
+private final ContentConcealer concealer = new ContentConcealer();
     private final List<Problem> problems = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
 
@@ -162,7 +165,8 @@ public final class Planner {
                 break;
             }
         }
-        if (problems.stream().anyMatch(Problem::isError)) {
+        steps.replaceAll(step -> concealer.complete(step, states));
+if (problems.stream().anyMatch(Problem::isError)) {
             return new PlanningResult.RejectedPlan(deduplicateProblems());
         }
         warnAboutTasksWithoutUndo(steps);
@@ -459,7 +463,8 @@ public final class Planner {
                 Set.copyOf(earlierEffects),
                 laterEffects.effectsAfter(host, position),
                 step.timeout());
-        return switch (results.addCommandResultOutputs(
+        var concealment = GuardPlanner.findTask(step, scope).map(HostTask::concealment).orElse(Concealment.NONE);
+return switch (results.addCommandResultOutputs(
                 bindParametersAndPlanStep(step.call(), scope, context, rules), step, host)) {
             case StepPlan.PlanningFailure(var causes)
             when causes.size() == 1 && causes.getFirst().code().equals(StepPlan.PlanningFailure.COMPONENT_MISSING) -> {
@@ -479,13 +484,13 @@ public final class Planner {
             when step.onFailure() == Step.FailurePolicy.CONTINUE
                     && GuardPlanner.findTask(step, scope).isPresent() -> {
                 var note = "fails, and the task ignores errors: "
-                        + causes.getFirst().summary();
+                        + concealment.applyTo(causes.getFirst()).summary();
                 plans.put(host, new HostPlan(List.of(), List.of(note), List.of()));
                 yield false;
             }
             case StepPlan.PlanningFailure(var causes) -> {
                 // An exceeded limit is a mistake in the runbook, even if only a host's file reveals it.
-                rejectCurrentStep(causes.stream()
+                rejectCurrentStep(causes.stream().map(concealment::applyTo)
                         .map(cause -> cause.code().equals("evaluation-limit")
                                         && cause.where() instanceof Problem.ProblemLocation.HostLocation
                                 ? Problem.at(
@@ -499,19 +504,24 @@ public final class Planner {
             }
             case StepPlan.PlannedActions planned -> {
                 planned.warnings().forEach(this::reportProblem);
-                ReadOnlyPathCheck.findProblems(planned.actions(), context).forEach(this::reportProblem);
-                PrivilegeCheck.findProblem(planned.actions(), context).ifPresent(this::reportProblem);
+                var actions = new ArrayList<Action>();
                 var state = context.predictedHostState();
 
                 for (var action : planned.actions()) {
 
-                    state = action.predictState(state);
-                }
+                    var before = state;
+state = action.predictState(before);
+actions.add(concealer.inspect(action, step.call().type(), concealment, context, before, state));
+}
+ReadOnlyPathCheck.findProblems(actions, context).forEach(this::reportProblem);
+PrivilegeCheck.findProblem(actions, context).ifPresent(this::reportProblem);
                 states.put(host, state);
                 predicted = step.call().type().predictFacts(context);
                 recordOutputs(step, scope.host().name(), planned.outputs());
 
-                plans.put(host, new HostPlan(planned.actions(), planned.notes(), planned.diffs()));
+                // The notes about a change can quote its old and new values.
+var notes = concealment == Concealment.ALL_VALUES && !actions.isEmpty() ? List.<String>of() : planned.notes();
+plans.put(host, new HostPlan(actions, notes, planned.diffs()));
                 planned.question().ifPresent(questions::add);
                 yield planned.commits();
             }

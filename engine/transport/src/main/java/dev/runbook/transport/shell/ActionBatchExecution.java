@@ -190,8 +190,7 @@ final class ActionBatchExecution {
             throws ShellDisconnectedException, PreviousBatchStillRunningException {
         for (int attempt = 1; ; attempt++) {
             var result = failAttemptIfRetryConditionIsUnmet(
-                    ActionResultParser.parseActionResult(command, sendAndAwait(index, calls.get(index)), watch),
-                    policy);
+                    ActionResultParser.parseActionResult(command, sendAndAwait(index, calls.get(index)), watch), command, policy);
             if (!(result instanceof ActionResult.FailedResult(var failure, var took))) {
                 return result;
             }
@@ -210,14 +209,14 @@ final class ActionBatchExecution {
     }
 
     /** Turns a successful attempt into a failure if the attempt does not meet the {@code until} condition. */
-    private ActionResult failAttemptIfRetryConditionIsUnmet(ActionResult attempt, CommandOptions.RetryPolicy policy) {
+    private ActionResult failAttemptIfRetryConditionIsUnmet(ActionResult attempt, RunCommandAction command, CommandOptions.RetryPolicy policy) {
         return attempt instanceof ActionResult.SuccessResult success
                 ? policy.until()
                         .flatMap(until -> success.output()
                                 .map(output -> evaluation.findUntilViolation(until, output))
                                 .orElse(Optional.of("the `until` condition cannot be evaluated, because the"
                                         + " command's output was not received")))
-                        .map(violation -> ActionResultParser.createFailedResult(violation, watch))
+                        .map(violation -> ActionResultParser.createFailedResult(command.isConcealed() ? "the `until` condition is not met, and `no_log` hides the result" : violation, watch))
                         .orElse(attempt)
                 : attempt;
     }

@@ -1,5 +1,7 @@
 package dev.runbook.transport.shell.result;
 
+import dev.runbook.api.action.PathAction;
+import java.util.regex.Pattern;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.WaitForProbeAction;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class ActionResultParser {
     private static final int MAX_FAILURE_OUTPUT_LENGTH = 4096;
 
+/** The phrases with which the shell library says why a program failed. The rest of its message quotes the command. */
+private static final Pattern FAILURE_REASON = Pattern.compile("timed out after \\d+ s|^cancelled|could not be executed|(?:HTTP|exited with) status \\d+|outcome is unknown");
+
     private ActionResultParser() {}
 
     public static ActionResult parseActionResult(Action action, ScriptResult outcome, Stopwatch watch) {
@@ -24,7 +29,7 @@ public final class ActionResultParser {
         var output = CommandResultParser.findCommandResult(outcome);
         if (outcome.status() == 0) {
             var note = outcome.findMarker("tolerated")
-                    .map(_ -> ActionResult.SuccessResult.IGNORED_FAILURE + outcome.describeFailure())
+                    .map(_ -> ActionResult.SuccessResult.IGNORED_FAILURE + describeFailure(action, outcome))
                     .or(outcome::collectNotes);
             return outcome.findMarker("already").isPresent()
                     ? new ActionResult.UnchangedResult(elapsed)
@@ -32,7 +37,7 @@ public final class ActionResultParser {
         }
         var program = outcome.findMarker("program");
         var code = program.isPresent() ? OptionalInt.of(program.get().getIntArgument(0)) : OptionalInt.empty();
-        var command = program.map(mark -> describeCommand(action, mark.text()));
+        var command = program.filter(_ -> !hidesOutput(action)).map(mark -> describeCommand(action, mark.text()));
         if (outcome.findMarker("fenced").isPresent()) {
             return new ActionResult.LockLostResult(OperationFailure.of(outcome.describeFailure()), elapsed);
         }
@@ -41,7 +46,7 @@ public final class ActionResultParser {
                 command,
                 code,
                 // A note may say where data has gone, which matters no less after a failure.
-                output.map(ActionResultParser::formatOutputTail)
+                hidesOutput(action) ? "" : output.map(ActionResultParser::formatOutputTail)
                         .orElseGet(() -> outcome.collectNotes()
                                         .map(notes -> notes + "\n")
                                         .orElse("")
@@ -80,8 +85,21 @@ public final class ActionResultParser {
     private static String summarizeFailure(Action action, ScriptResult outcome, Duration elapsed) {
         return action instanceof WaitForProbeAction
                 ? formatWaitFailure(elapsed, outcome.describeFailure())
-                : outcome.describeFailure();
-    }
+                : describeFailure(action, outcome);
+}
+
+private static String describeFailure(Action action, ScriptResult outcome) {
+if (!hidesOutput(action)) {
+return outcome.describeFailure();
+}
+var reason = FAILURE_REASON.matcher(outcome.describeFailure());
+return "the task failed" + (reason.find() ? " (" + reason.group() + ")" : "") + ", and `no_log` hides the details";
+}
+
+/** The errors of a path action name only paths, because the output of its validator stays on the host. */
+private static boolean hidesOutput(Action action) {
+return action.isConcealed() && !(action instanceof PathAction);
+}
 
     /**
      * Formats the error message for a wait that failed. The message omits the awaited condition, which is always

@@ -147,7 +147,10 @@ public record PathScriptRenderer(PathAction action, String record, Secrets secre
     private List<String> renderCall(String function, List<String> arguments) {
         var options = action.options();
         var call = new ArrayList<String>();
-        if (!options.equals(WriteOptions.NONE)) {
+        if (action.isConcealed() && options.validator().isPresent()) {
+call.add("rb_with_concealed_content");
+}
+if (!options.equals(WriteOptions.NONE)) {
             call.addAll(List.of(
                     "rb_with_write_options",
                     options.keepsExisting() ? "keep" : "replace",

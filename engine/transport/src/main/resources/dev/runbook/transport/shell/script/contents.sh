@@ -77,6 +77,11 @@ rb_with_write_options() { # keep|replace validator seconds expected-sha256|missi
     "$@"
 }
 
+rb_with_concealed_content() { # function argument...
+    rb_is_concealed=yes
+    "$@"
+}
+
 # Enters the directory of a file that is about to be written. With a work path, also sets rb_other to its name.
 rb_enter_destination() { # path
     if [ -n "$rb_work_path" ]; then
@@ -132,7 +137,7 @@ rb_remove_second_name() { # path
     )
 }
 
-rb_validate_staged_file() { # kind-of-content
+rb_validate_staged_file() {
     # Some programs take the format of a file from its extension.
     rb_candidate=$rb_held/candidate
     if [ "$rb_held" != "$rb_holding" ]; then
@@ -154,7 +159,7 @@ rb_validate_staged_file() { # kind-of-content
     esac
     rb_error="the new content of $rb_path failed validation: ${rb_validator%% *} exited with status $rb_code"
     # A validator often quotes the file, and the controller cannot mask the secrets in a file of the host.
-    case $1:$(stat -c %a -- "$rb_candidate") in base64:*[0-3] | file:*[0-3])
+    case $rb_is_concealed:$(stat -c %a -- "$rb_candidate") in yes:* | *[0-3])
         cat -- "$rb_held/output" >"$rb_record.validation"
         rb_fail "$rb_error. The file is private, so the output stays on the host, in $rb_record.validation"
         ;;

@@ -14,6 +14,7 @@ rb_retried=
 rb_environment=
 rb_if_exists=replace
 rb_validator=
+rb_is_concealed=
 rb_edited_sum=
 rb_expected_sum=
 rb_work_path=

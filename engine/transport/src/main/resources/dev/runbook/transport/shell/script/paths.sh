@@ -486,7 +486,7 @@ rb_write_file() { # record path mode uid gid name-in-directory public|secret|bas
     else
         rb_apply_attributes_to_new_path "$rb_held/new" "$rb_staged_mode" "$4" "$5"
     fi
-    [ -z "$rb_validator" ] || rb_validate_staged_file "$7"
+    [ -z "$rb_validator" ] || rb_validate_staged_file
     # Others may have created or restricted the file while the content was copied or validated.
     if [ -z "$rb_replaces_file" ]; then
         [ "$rb_if_exists" != keep ] || [ ! -f "$rb_leaf" ] || rb_fail "another program has created $rb_path during the step"

@@ -58,4 +58,10 @@ public abstract class ControlPlaneStep<P extends Record> extends AbstractStepTyp
 
     /** Plans the step on one host. Called once per host, in inventory order. */
     public abstract StepPlan plan(P parameters, ControlPlaneContext context);
+
+    /** kubeadm gives every manifest the mode 0600, and the operator must be able to review a change of its flags. */
+    @Override
+    public boolean showsChangesToPrivateFiles() {
+        return true;
+    }
 }
