@@ -1,5 +1,6 @@
 package dev.runbook.cli;
 
+import dev.runbook.cli.log.DiagnosticLog;
 import com.google.common.base.Throwables;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
@@ -129,7 +130,8 @@ public final class Main implements Runnable {
             System.out.println(ProgramVersion.formatVersionLine());
             return;
         }
-        var args = prepareProcessOrExit(arguments);
+        enableDiagnosticLog(List.of(arguments));
+var args = prepareProcessOrExit(arguments);
         new DecryptedFileCleaner(StateDirectory.openRunStore(), Clock.systemUTC())
                 .removeLeftoverFiles(note -> System.err.println(formatError(note)));
         int code = executeCommandLine(args);
@@ -140,7 +142,17 @@ public final class Main implements Runnable {
         // command's run time. The JVM exits when its last thread finishes.
     }
 
-    /** Sets up the output and the plugins, and returns the arguments of the command. */
+    private static void enableDiagnosticLog(List<String> arguments) {
+// The other arguments can contain secrets, as in `-e token=VALUE`.
+var command = arguments.isEmpty() || !arguments.getFirst().matches("[a-z]+") ? "" : ", command " + arguments.getFirst();
+DiagnosticLog.enable(StateDirectory.resolveLogDirectory(), arguments.contains("--debug"), ProgramVersion.formatVersionLine() + command);
+Thread.setDefaultUncaughtExceptionHandler((_, error) -> {
+System.err.println(formatError("internal error: " + error));
+DiagnosticLog.reportUnexpectedError(error);
+});
+}
+
+/** Sets up the output and the plugins, and returns the arguments of the command. */
     private static String[] prepareProcessOrExit(String[] arguments) {
         try {
             var args = ExternalPlugins.removeOptions(arguments);
@@ -196,14 +208,13 @@ public final class Main implements Runnable {
 
     /** Runs the CLI and returns the exit code, without exiting the process. */
     static int executeCommandLine(String... args) {
-        boolean debug = List.of(args).contains("--debug");
         HostChangeTracker.clearRecordedChanges();
         var program = buildCommandLine(args);
         return program.setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionStrategy(Main::runParsedCommand)
                 .setParameterExceptionHandler(Main::handleUsageError)
                 .setExecutionExceptionHandler(
-                        (exception, commandLine, _) -> handleExecutionError(exception, commandLine, debug, args))
+                        (exception, commandLine, _) -> handleExecutionError(exception, commandLine, args))
                 .execute(HostOperand.insertInventoryOption(program.getCommandSpec(), args));
     }
 
@@ -289,7 +300,7 @@ public final class Main implements Runnable {
     }
 
     private static int handleExecutionError(
-            Exception exception, CommandLine commandLine, boolean debug, String[] args) {
+            Exception exception, CommandLine commandLine, String[] args) {
         var refusal = CommandError.of(exception);
         if (refusal.isPresent()) {
             var text = refusal.get().text();
@@ -311,10 +322,8 @@ public final class Main implements Runnable {
                         : "Nothing was changed on any host.");
         err.println("Please report this bug" + (plugin.isPresent() ? " to the author of the plugin" : "")
                 + ". Include the version (`runbook --version`), the command line without secrets,"
-                + " and the --debug output. `runbook facts` records the host facts without secrets.");
-        if (debug) {
-            exception.printStackTrace(err);
-        }
+                + " and the diagnostic log. `runbook facts` records the host facts without secrets.");
+        DiagnosticLog.reportUnexpectedError(exception);
         return code.number();
     }
 }

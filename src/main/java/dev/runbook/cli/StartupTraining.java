@@ -1,5 +1,6 @@
 package dev.runbook.cli;
 
+import dev.runbook.cli.log.DiagnosticLog;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
@@ -61,7 +62,14 @@ public final class StartupTraining {
     private StartupTraining() {}
 
     public static void main(String[] arguments) throws IOException, UsageException {
-        loadListedClasses();
+        try (var logs = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+DiagnosticLog.enable(logs.path(), /* printsToStandardError= */ false, "training");
+train();
+}
+}
+
+private static void train() throws IOException, UsageException {
+loadListedClasses();
         requireSuccess(Main.executeCommandLine("demo", "--simulate"));
         // The name "simulated" could be a file of another user in the working directory.
         var simulated = ShippedFileLocator.installationDirectory().resolve("inventory/simulated.yml");

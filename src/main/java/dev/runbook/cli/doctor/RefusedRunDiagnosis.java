@@ -1,5 +1,6 @@
 package dev.runbook.cli.doctor;
 
+import dev.runbook.cli.log.DiagnosticLog;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.ConnectionOptions;
@@ -43,6 +44,9 @@ public final class RefusedRunDiagnosis {
         } catch (UsageException | IOException | RuntimeException e) {
             // A failed diagnosis must not change the exit status, which reports that the run was refused.
             terminal.printNote("The cluster could not be diagnosed: " + e);
+if (e instanceof RuntimeException) {
+DiagnosticLog.reportUnexpectedError(e);
+}
         }
     }
 

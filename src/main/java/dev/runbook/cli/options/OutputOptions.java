@@ -13,7 +13,7 @@ public final class OutputOptions {
             description = "Disable colored output, even on a terminal. Setting NO_COLOR has the same effect.")
     public boolean noColour;
 
-    @Option(names = "--debug", description = "Show the stack trace of an internal error.")
+    @Option(names = "--debug", description = "Print the diagnostic log to stderr.")
     boolean debug;
 
     public OutputOptions json(boolean requested) {

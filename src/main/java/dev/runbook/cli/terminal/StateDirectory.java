@@ -18,7 +18,12 @@ public final class StateDirectory {
         return resolveStateDirectory().resolve("inventories").toAbsolutePath();
     }
 
-    private static Path resolveStateDirectory() {
+    /** Returns the directory of the diagnostic logs. */
+public static Path resolveLogDirectory() {
+return resolveStateDirectory().resolve("logs").toAbsolutePath();
+}
+
+private static Path resolveStateDirectory() {
         return resolve("RUNBOOK_STATE", "XDG_STATE_HOME", ".local/state");
     }
 

@@ -1,5 +1,8 @@
 package dev.runbook.transport.shell;
 
+import com.google.common.base.Throwables;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import com.google.common.collect.Maps;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
@@ -53,6 +56,8 @@ import java.util.function.UnaryOperator;
  * that need the runbook process run between those scripts.
  */
 final class ActionBatchExecution {
+    private static final Logger LOG = LoggerFactory.getLogger(ActionBatchExecution.class);
+
     private static final int MAX_EDIT_ATTEMPTS = 4;
 
     private final ActionBatch batch;
@@ -355,6 +360,7 @@ final class ActionBatchExecution {
         } catch (RuntimeException | LinkageError e) {
             // A defect in a plugin must lead to a rollback, and not end the controller in the middle of a step.
             result = ActionResultParser.createFailedResult("the action threw " + e, watch);
+LOG.error("an action threw {}", masker.apply(Throwables.getStackTraceAsString(e)));
         }
         var lost = disconnect.get();
         if (lost != null) {
@@ -524,7 +530,9 @@ final class ActionBatchExecution {
             result = new ActionResult.SuccessResult(
                     took, quotesOutput ? note.map(masker) : note, output.map(each -> each.mapOutput(masker)));
         }
-        results.add(result);
+        // The description and the output of an action can quote a user's values. The journal has both.
+LOG.debug("{}: {} of run {} ended with {} in {} ms", controllerActions.node().name(), batch.actions().get(results.size()).kind(), batch.run(), result.getClass().getSimpleName(), result.took().toMillis());
+results.add(result);
         listener.onFinished(results.size() - 1, result);
         watch = Stopwatch.createStarted();
     }

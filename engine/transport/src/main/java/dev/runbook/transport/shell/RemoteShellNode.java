@@ -1,5 +1,7 @@
 package dev.runbook.transport.shell;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.PluginProbe;
@@ -51,6 +53,8 @@ import org.jspecify.annotations.Nullable;
  * A host on which actions run through a remote shell. Connects on first use, and reconnects after a lost connection.
  */
 public final class RemoteShellNode implements Node {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteShellNode.class);
+
     private final String name;
     private final RetryingConnector connector;
     private final ShellLauncher start;
@@ -127,7 +131,10 @@ public final class RemoteShellNode implements Node {
 
     @Override
     public List<HostQueryResult> query(List<HostQuery> queries, Duration deadline) throws NodeUnreachableException {
-        return runWithShell(shell -> new QueryExecution(shell, secrets, deadline, queries).run());
+        var watch = Stopwatch.createStarted();
+var results = runWithShell(shell -> new QueryExecution(shell, secrets, deadline, queries).run());
+LOG.debug("{}: answered a batch of queries (size {}) in {} ms", name, queries.size(), watch.elapsed().toMillis());
+return results;
     }
 
     @Override
@@ -161,7 +168,8 @@ public final class RemoteShellNode implements Node {
         try {
             execution.run(current.session(), token);
         } catch (ShellDisconnectedException e) {
-            // The action results already report the lost connection. The next call reconnects to the host.
+            logLostConnection(e);
+// The action results already report the lost connection. The next call reconnects to the host.
             dropConnection();
         } finally {
             running = null;
@@ -405,7 +413,11 @@ public final class RemoteShellNode implements Node {
         }
     }
 
-    private void dropConnection() {
+    private void logLostConnection(ShellDisconnectedException cause) {
+LOG.warn("{}: the connection was lost: {}", name, maskSecrets(String.valueOf(cause.getMessage())));
+}
+
+private void dropConnection() {
         var current = link;
         link = null;
         services.forEach(HostService::onDisconnect);
@@ -424,7 +436,8 @@ public final class RemoteShellNode implements Node {
         try {
             return work.apply(ensureConnected().shell());
         } catch (ShellDisconnectedException e) {
-            dropConnection();
+            logLostConnection(e);
+dropConnection();
             throw new NodeUnreachableException(
                     name + " is not responding: " + e.getMessage(),
                     "check the host and the network connection, then try again");

@@ -1,5 +1,8 @@
 package dev.runbook.transport.shell;
 
+import dev.runbook.transport.shell.wire.Stopwatch;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,6 +53,8 @@ import org.apache.hc.core5.util.Timeout;
  * address, which the JDK's client cannot do. Redirects are not followed. This class is thread-safe.
  */
 public final class TunnelledHttpClient implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TunnelledHttpClient.class);
+
     private static final int MAX_BODY_BYTES = 32 << 20;
     private static final Http1Config HEADER_LIMITS = Http1Config.custom()
             .setMaxLineLength(64 << 10)
@@ -193,12 +198,18 @@ public final class TunnelledHttpClient implements AutoCloseable {
         if (!body.isEmpty()) {
             request.setEntity(new ByteArrayEntity(body.getBytes(StandardCharsets.UTF_8), null));
         }
-        try {
-            return requester.execute(route, request, timeout, HttpCoreContext.create());
+        // The query can contain a token.
+var subject = method + " " + route.getSchemeName() + "://" + authority + path.split("\\?", 2)[0];
+var watch = Stopwatch.createStarted();
+try {
+var response = requester.execute(route, request, timeout, HttpCoreContext.create());
+LOG.debug("{} returned status {} in {} ms", subject, response.getCode(), watch.elapsed().toMillis());
+return response;
         } catch (HttpException e) {
             throw new ProtocolException("the response is not valid HTTP");
         } catch (IOException e) {
-            // If the server has restarted, the other connections are broken too.
+            LOG.warn("{} failed after {} ms", subject, watch.elapsed().toMillis(), e);
+// If the server has restarted, the other connections are broken too.
             requester.closeIdle(TimeValue.ZERO_MILLISECONDS);
             throw e;
         }

@@ -1,5 +1,7 @@
 package dev.runbook.transport.ssh;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.formats.ssh.HostConnectionConfig.SshConnection;
 import dev.runbook.transport.LoginRejectedException;
@@ -15,6 +17,8 @@ import net.schmizz.sshj.userauth.UserAuthException;
 
 /** Opens SSH connections, through any jump hosts. All hosts share one instance, which caches decrypted keys. */
 public final class SshConnector {
+    private static final Logger LOG = LoggerFactory.getLogger(SshConnector.class);
+
     /** The hint for OpenSSH's rate limits: MaxStartups, and PerSourcePenalties since version 9.8. */
     static final String RATE_LIMIT_HINT =
             "wait a minute, then try once more; sshd rejects connections for 15 s to 10 min after failed logins, and"
@@ -77,7 +81,8 @@ public final class SshConnector {
                     node + ": no SSH credentials are available" + describeSkippedKeys(credentials),
                     "specify a key with ansible_ssh_private_key_file, or load a key into ssh-agent");
         }
-        var client = new JumpHostSshClient(target, jumpClient);
+        LOG.debug("{}: connecting to {} port {} as {}", node, target.host().address(), target.host().port(), target.host().user());
+var client = new JumpHostSshClient(target, jumpClient);
         try {
             openConnection(node, client, target, jumps, jumpClient);
             authenticate(node, client, target.host(), credentials);
@@ -115,7 +120,8 @@ public final class SshConnector {
             throw new NodeUnreachableException(
                     node + ": cannot resolve host name " + ssh.address(), "check ansible_host and DNS");
         } catch (IOException e) {
-            if (hostKeys.rejection().isPresent()) {
+            LOG.warn("{}: the SSH handshake failed", node, e);
+if (hostKeys.rejection().isPresent()) {
                 throw hostKeys.rejection().get();
             }
             var rejection = NoDelaySocketFactory.findRejectionMessage(client.getSocket());
@@ -160,6 +166,7 @@ public final class SshConnector {
         try {
             client.auth(ssh.user(), credentials.methods());
         } catch (UserAuthException e) {
+LOG.warn("{}: the SSH login failed", node, e);
             throw new LoginRejectedException(
                     node + ": SSH authentication failed for user " + ssh.user() + " (tried "
                             + String.join(", ", credentials.offered()) + ")" + describeSkippedKeys(credentials),

@@ -1,5 +1,7 @@
 package dev.runbook.transport.shell.wire;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import dev.runbook.api.action.NodeUnreachableException;
 import java.util.HashMap;
 import java.util.Map;
@@ -7,6 +9,8 @@ import java.util.concurrent.Semaphore;
 
 /** A connection to a host, together with its shell and its open tunnels. */
 public final class NodeConnection implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
+
     /** Limits concurrent connection attempts, because a hundred simultaneous attempts cause each other to time out. */
     private static final Semaphore CONNECT_PERMITS = new Semaphore(24);
 
@@ -25,15 +29,21 @@ public final class NodeConnection implements AutoCloseable {
             throws NodeUnreachableException {
         // Waiting for a connection permit cannot block forever, because every connection attempt has a timeout.
         CONNECT_PERMITS.acquireUninterruptibly();
+var watch = Stopwatch.createStarted();
         try {
             var transport = opener.open();
             try {
-                return new NodeConnection(transport, start.launchShell(transport, false));
+                var connection = new NodeConnection(transport, start.launchShell(transport, false));
+LOG.info("{}: connected in {} ms", start.host(), watch.elapsed().toMillis());
+return connection;
             } catch (NodeUnreachableException e) {
                 transport.close();
                 throw e;
             }
-        } finally {
+        } catch (NodeUnreachableException e) {
+LOG.warn("{}: cannot connect after {} ms", start.host(), watch.elapsed().toMillis(), e);
+throw e;
+} finally {
             CONNECT_PERMITS.release();
         }
     }

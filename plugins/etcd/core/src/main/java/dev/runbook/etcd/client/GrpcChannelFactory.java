@@ -78,7 +78,7 @@ final class GrpcChannelFactory {
                 .overrideAuthority(authority)
                 .channelType(NioSocketChannel.class)
                 .eventLoopGroup(thread)
-                .disableRetry()
+                .disableRetry().intercept(new CallLogger())
                 .keepAliveTime(30, TimeUnit.SECONDS)
                 .keepAliveTimeout(10, TimeUnit.SECONDS)
                 .maxInboundMessageSize(MAX_MESSAGE)

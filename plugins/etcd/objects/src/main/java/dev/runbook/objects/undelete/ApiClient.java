@@ -1,5 +1,8 @@
 package dev.runbook.objects.undelete;
 
+import com.google.common.base.Stopwatch;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import com.google.common.net.HostAndPort;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -43,6 +46,8 @@ import tools.jackson.databind.node.ObjectNode;
  * namespace and name, so a request can affect only that object. This class is thread-safe.
  */
 public final class ApiClient implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiClient.class);
+
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final Pattern API_VERSION = Pattern.compile("([a-z0-9][a-z0-9.-]*/)?[a-z][a-z0-9-]*");
     private static final int CONCURRENT_REQUESTS = 16;
@@ -369,15 +374,20 @@ public final class ApiClient implements AutoCloseable {
     }
 
     private ObjectNode sendRequest(HttpRequest.Builder request, UnaryOperator<String> redactor) throws ApiException {
-        HttpResponse<byte[]> response;
+        var built = request.build();
+var subject = built.method() + " " + built.uri().getHost() + built.uri().getRawPath();
+var watch = Stopwatch.createStarted();
+HttpResponse<byte[]> response;
         try {
             // The HTTP client's own timeout covers only the response headers, not the body.
-            response = http.sendAsync(request.build(), byte[].class)
+            response = http.sendAsync(built, byte[].class)
                     .orTimeout(2 * REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .join();
         } catch (CompletionException | UncheckedIOException e) {
-            throw new ApiException(0, "no response from " + describeCluster() + ": " + describeCause(e));
+            LOG.warn("{} failed after {} ms", subject, watch.elapsed().toMillis(), e);
+throw new ApiException(0, "no response from " + describeCluster() + ": " + describeCause(e));
         }
+LOG.debug("{} returned status {} in {} ms", subject, response.code(), watch.elapsed().toMillis());
         var body = parseResponseBody(response.body());
         if (response.isSuccessful() && body instanceof ObjectNode fields) {
             return fields;
