@@ -1,6 +1,5 @@
 package dev.runbook.cli;
 
-import dev.runbook.cli.log.DiagnosticLog;
 import com.google.common.base.Throwables;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
@@ -19,6 +18,7 @@ import dev.runbook.cli.doctor.DoctorCommand;
 import dev.runbook.cli.history.HistoryCommand;
 import dev.runbook.cli.history.UndeleteCommand;
 import dev.runbook.cli.inventory.FactsCommand;
+import dev.runbook.cli.log.DiagnosticLog;
 import dev.runbook.cli.manual.CompletionCommand;
 import dev.runbook.cli.manual.ManPageCommand;
 import dev.runbook.cli.options.ConnectionOptions;
@@ -131,7 +131,7 @@ public final class Main implements Runnable {
             return;
         }
         enableDiagnosticLog(List.of(arguments));
-var args = prepareProcessOrExit(arguments);
+        var args = prepareProcessOrExit(arguments);
         new DecryptedFileCleaner(StateDirectory.openRunStore(), Clock.systemUTC())
                 .removeLeftoverFiles(note -> System.err.println(formatError(note)));
         int code = executeCommandLine(args);
@@ -143,16 +143,21 @@ var args = prepareProcessOrExit(arguments);
     }
 
     private static void enableDiagnosticLog(List<String> arguments) {
-// The other arguments can contain secrets, as in `-e token=VALUE`.
-var command = arguments.isEmpty() || !arguments.getFirst().matches("[a-z]+") ? "" : ", command " + arguments.getFirst();
-DiagnosticLog.enable(StateDirectory.resolveLogDirectory(), arguments.contains("--debug"), ProgramVersion.formatVersionLine() + command);
-Thread.setDefaultUncaughtExceptionHandler((_, error) -> {
-System.err.println(formatError("internal error: " + error));
-DiagnosticLog.reportUnexpectedError(error);
-});
-}
+        // The other arguments can contain secrets, as in `-e token=VALUE`.
+        var command = arguments.isEmpty() || !arguments.getFirst().matches("[a-z]+")
+                ? ""
+                : ", command " + arguments.getFirst();
+        DiagnosticLog.enable(
+                StateDirectory.resolveLogDirectory(),
+                arguments.contains("--debug"),
+                ProgramVersion.formatVersionLine() + command);
+        Thread.setDefaultUncaughtExceptionHandler((_, error) -> {
+            System.err.println(formatError("internal error: " + error));
+            DiagnosticLog.reportUnexpectedError(error);
+        });
+    }
 
-/** Sets up the output and the plugins, and returns the arguments of the command. */
+    /** Sets up the output and the plugins, and returns the arguments of the command. */
     private static String[] prepareProcessOrExit(String[] arguments) {
         try {
             var args = ExternalPlugins.removeOptions(arguments);
@@ -299,8 +304,7 @@ DiagnosticLog.reportUnexpectedError(error);
         return ExitCode.BAD_INPUT.number();
     }
 
-    private static int handleExecutionError(
-            Exception exception, CommandLine commandLine, String[] args) {
+    private static int handleExecutionError(Exception exception, CommandLine commandLine, String[] args) {
         var refusal = CommandError.of(exception);
         if (refusal.isPresent()) {
             var text = refusal.get().text();

@@ -1,7 +1,7 @@
 package dev.runbook.cli;
 
-import dev.runbook.cli.log.DiagnosticLog;
 import dev.runbook.cli.apply.ApplyWorkflow;
+import dev.runbook.cli.log.DiagnosticLog;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
@@ -63,13 +63,13 @@ public final class StartupTraining {
 
     public static void main(String[] arguments) throws IOException, UsageException {
         try (var logs = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
-DiagnosticLog.enable(logs.path(), /* printsToStandardError= */ false, "training");
-train();
-}
-}
+            DiagnosticLog.enable(logs.path(), /* printsToStandardError= */ false, "training");
+            train();
+        }
+    }
 
-private static void train() throws IOException, UsageException {
-loadListedClasses();
+    private static void train() throws IOException, UsageException {
+        loadListedClasses();
         requireSuccess(Main.executeCommandLine("demo", "--simulate"));
         // The name "simulated" could be a file of another user in the working directory.
         var simulated = ShippedFileLocator.installationDirectory().resolve("inventory/simulated.yml");

@@ -1,8 +1,8 @@
 package dev.runbook.cli.doctor;
 
-import dev.runbook.cli.log.DiagnosticLog;
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.inventory.CliHostConnector;
+import dev.runbook.cli.log.DiagnosticLog;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
@@ -44,9 +44,9 @@ public final class RefusedRunDiagnosis {
         } catch (UsageException | IOException | RuntimeException e) {
             // A failed diagnosis must not change the exit status, which reports that the run was refused.
             terminal.printNote("The cluster could not be diagnosed: " + e);
-if (e instanceof RuntimeException) {
-DiagnosticLog.reportUnexpectedError(e);
-}
+            if (e instanceof RuntimeException) {
+                DiagnosticLog.reportUnexpectedError(e);
+            }
         }
     }
 

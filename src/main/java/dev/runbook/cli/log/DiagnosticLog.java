@@ -1,8 +1,8 @@
 package dev.runbook.cli.log;
 
-import org.slf4j.LoggerFactory;
-import java.util.Optional;
 import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * The diagnostic log of this process. Logback starts with the first message, so a command that contacts nothing neither

@@ -1,21 +1,21 @@
 package dev.runbook.cli.log;
 
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import java.util.Map;
-import org.slf4j.bridge.SLF4JBridgeHandler;
-import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
-import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.jul.LevelChangePropagator;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.status.NopStatusListener;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import ch.qos.logback.classic.jul.LevelChangePropagator;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.Configurator;
-import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.Level;
+import ch.qos.logback.core.status.NopStatusListener;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** Configures Logback in code, which is faster than reading XML. Logback finds this class as a service. */
 public final class LogConfigurator extends ContextAwareBase implements Configurator {
@@ -26,15 +26,23 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
      * and kubeconfig files in fabric8. Read every message of a logger in its source code before you add the logger.
      */
     private static final Map<String, Level> LEVELS = Map.of(
-            OWN_LOGGER, Level.DEBUG,
-            "net.schmizz.sshj.transport.TransportImpl", Level.INFO,
-            "net.schmizz.sshj.transport.KeyExchanger", Level.DEBUG,
-            "net.schmizz.sshj.userauth.UserAuthImpl", Level.DEBUG,
-            "io.grpc", Level.INFO,
-            "io.netty", Level.WARN,
+            OWN_LOGGER,
+            Level.DEBUG,
+            "net.schmizz.sshj.transport.TransportImpl",
+            Level.INFO,
+            "net.schmizz.sshj.transport.KeyExchanger",
+            Level.DEBUG,
+            "net.schmizz.sshj.userauth.UserAuthImpl",
+            Level.DEBUG,
+            "io.grpc",
+            Level.INFO,
+            "io.netty",
+            Level.WARN,
             // This logger prints the names of headers and query parameters, but not their values.
-            "software.amazon.awssdk.request", Level.DEBUG,
-            "io.fabric8.kubernetes.client.http.StandardHttpClient", Level.DEBUG);
+            "software.amazon.awssdk.request",
+            Level.DEBUG,
+            "io.fabric8.kubernetes.client.http.StandardHttpClient",
+            Level.DEBUG);
 
     @Override
     public ExecutionStatus configure(LoggerContext loggers) {

@@ -1,26 +1,26 @@
 package dev.runbook.cli.log;
 
-import dev.runbook.formats.io.OwnerOnly;
-import java.util.regex.Pattern;
-import java.util.Comparator;
-import java.util.List;
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
-import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
-import ch.qos.logback.core.rolling.RolloverFailure;
-import ch.qos.logback.core.rolling.RollingPolicyBase;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Context;
 import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.RollingPolicyBase;
+import ch.qos.logback.core.rolling.RolloverFailure;
+import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
-import ch.qos.logback.core.Context;
-import ch.qos.logback.classic.spi.ILoggingEvent;
+import dev.runbook.formats.io.OwnerOnly;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Writes the log to a private file. Each process has its own file, so processes need no lock. A full file replaces the
@@ -38,10 +38,12 @@ final class LogFileAppender extends RollingFileAppender<ILoggingEvent> {
     static LogFileAppender create(Context context, Path directory) throws IOException {
         Files.createDirectories(directory, OwnerOnly.DIRECTORY);
         var time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replaceAll("[-:]", "");
-        var file = Files.createFile(directory.resolve(time + "-" + ProcessHandle.current().pid() + ".log"), OwnerOnly.FILE);
+        var file = Files.createFile(
+                directory.resolve(time + "-" + ProcessHandle.current().pid() + ".log"), OwnerOnly.FILE);
         // Logback opens the file by name, so no other user may be able to replace the file with a link.
         var attributes = Files.readAttributes(directory, PosixFileAttributes.class);
-        if (!attributes.owner().equals(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS)) || attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE)) {
+        if (!attributes.owner().equals(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS))
+                || attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE)) {
             Files.delete(file);
             throw new IOException("another user can change " + directory);
         }
@@ -76,7 +78,10 @@ final class LogFileAppender extends RollingFileAppender<ILoggingEvent> {
     /** A process ID alone proves nothing, because every container uses the same few IDs. */
     private static boolean mayBeInUse(Path file, long pid) {
         var written = Instant.ofEpochMilli(file.toFile().lastModified());
-        return ProcessHandle.of(pid).flatMap(process -> process.info().startInstant()).filter(written::isAfter).isPresent();
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().startInstant())
+                .filter(written::isAfter)
+                .isPresent();
     }
 
     /** Logback's own policies treat the path as a pattern, and create the next file with the default mode. */

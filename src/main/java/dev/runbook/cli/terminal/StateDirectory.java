@@ -19,11 +19,11 @@ public final class StateDirectory {
     }
 
     /** Returns the directory of the diagnostic logs. */
-public static Path resolveLogDirectory() {
-return resolveStateDirectory().resolve("logs").toAbsolutePath();
-}
+    public static Path resolveLogDirectory() {
+        return resolveStateDirectory().resolve("logs").toAbsolutePath();
+    }
 
-private static Path resolveStateDirectory() {
+    private static Path resolveStateDirectory() {
         return resolve("RUNBOOK_STATE", "XDG_STATE_HOME", ".local/state");
     }
 

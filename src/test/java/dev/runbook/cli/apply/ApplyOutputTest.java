@@ -53,6 +53,8 @@ class ApplyOutputTest {
 
     @Test
     void showsSerialBlockOnceAndCountsUnchangedSteps() throws Exception {
+        Files.setAttribute(directory, "unix:mode", 0755);
+
         configure("web2");
 
         assertThat(apply(ROLLOUT, CONFIRMED, ExitCode.DONE))

@@ -59,7 +59,7 @@ class FileStepsTest {
 
         var first = run("apply", runbook, "-y").expect(ExitCode.DONE);
 
-        assertThat(first.stdout()).contains("- old line", "+ new line", "+ h1").doesNotContain("confidential");
+        assertThat(first.stdout()).contains("- old line", "+ new line").doesNotContain("confidential", "+ h1");
         assertThat(host.resolve("new/conf.d/app.conf")).hasContent("h1").hasSize(3);
         assertThat(host.resolve("motd")).hasSameTextualContentAs(directory.resolve("motd"));
         assertThat(host.resolve("old")).doesNotExist();

@@ -50,6 +50,7 @@ class PlanDiffTest {
 
     @BeforeEach
     void createHost() throws IOException {
+        Files.setAttribute(directory, "unix:mode", 0755);
         inventory = LocalHostInventory.create(directory);
     }
 

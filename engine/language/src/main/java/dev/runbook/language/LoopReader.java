@@ -123,7 +123,8 @@ record LoopReader(InputExpressionResolver resolver, int step, boolean hidesItems
 
     /** Returns a loop item as text, if it is a single line that is the same on all hosts. */
     private Optional<String> findItemLabel(VariableDefinition item, SourcePosition position) {
-        return !hidesItems && resolver.isSameOnAllHosts(item.references())
+        return !hidesItems
+                        && resolver.isSameOnAllHosts(item.references())
                         && item.evaluate(resolver.createScope(), position)
                                 instanceof EvaluationResult.EvaluatedValue(var value)
                 ? ScalarFormatter.of(value).filter(text -> text.lines().count() == 1)

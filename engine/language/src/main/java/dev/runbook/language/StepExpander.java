@@ -284,7 +284,8 @@ final class StepExpander {
     private void expandLoop(Mapping mapping, YamlValue loop, ExpansionContext context) {
         // As in Ansible, the list can use the variables of its own step. Each iteration reports their problems.
         var names = new UntypedValueParser(nextIndex, _ -> {}).readVariables(mapping, context.names());
-        var iterations = new LoopReader(resolvers.apply(names), nextIndex, Concealment.mayWriteLoopItem(mapping), problems)
+        var iterations = new LoopReader(
+                        resolvers.apply(names), nextIndex, Concealment.mayWriteLoopItem(mapping), problems)
                 .read(loop, () -> findLoopHosts(mapping, context));
         List<NameScope> scopes = new ArrayList<>();
         for (var iteration : iterations) {

@@ -85,7 +85,11 @@ public sealed interface StepWhenCondition
          * @param sample the result that the step's read-only command had before the run, if it was read
          */
         public record HostTask(
-                String result, Optional<String> guard, String description, Optional<CommandResult> sample, Concealment concealment) {
+                String result,
+                Optional<String> guard,
+                String description,
+                Optional<CommandResult> sample,
+                Concealment concealment) {
             /** Returns the action that takes the place of a skipped task, and that runs only if the guard has become true. */
             public static Action createSkipCheck() {
                 return new ControllerEvaluatedAction.Fail(

@@ -1,6 +1,5 @@
 package dev.runbook.playbooks;
 
-import dev.runbook.language.Concealment;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
@@ -18,6 +17,7 @@ import dev.runbook.inventory.InventoryHost;
 import dev.runbook.inventory.pattern.HostPattern;
 import dev.runbook.inventory.pattern.HostPatternParser;
 import dev.runbook.language.AnsibleContent;
+import dev.runbook.language.Concealment;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoadResult;
 import dev.runbook.language.RunbookLoader;
@@ -219,19 +219,24 @@ final class Expansion {
         } catch (JinjaException e) {
             report(e, source.position(), "", Concealment.NONE);
         } catch (IllegalArgumentException e) {
-            report(Refusals.create("invalid-value", String.valueOf(e.getMessage()), ""), source.position(), "", Concealment.NONE);
+            report(
+                    Refusals.create("invalid-value", String.valueOf(e.getMessage()), ""),
+                    source.position(),
+                    "",
+                    Concealment.NONE);
         }
     }
 
     void report(JinjaException failure, Task task, String host) {
-report(failure, task, host, Concealment.NONE);
-}
+        report(failure, task, host, Concealment.NONE);
+    }
 
-void report(JinjaException failure, Task task, String host, Concealment concealment) {
+    void report(JinjaException failure, Task task, String host, Concealment concealment) {
         report(
                 failure,
                 task.own().position(),
-                "task \"" + task.describe() + "\"" + (host.isEmpty() ? "" : " on " + host) + ": ", concealment);
+                "task \"" + task.describe() + "\"" + (host.isEmpty() ? "" : " on " + host) + ": ",
+                concealment);
     }
 
     /** Reports a problem once, for the first host and item that have it. */

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The modules for which the step types of plugins stand. */
 record StepModules(TaskScope scope, ModuleArguments arguments) {

@@ -1,6 +1,5 @@
 package dev.runbook.playbooks;
 
-import dev.runbook.language.Concealment;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.model.SecretText;
@@ -15,6 +14,7 @@ import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.InventoryHost;
+import dev.runbook.language.Concealment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,8 +38,6 @@ record TaskEvaluator(TaskScope scope) {
             "remote_user", "",
             "port", "",
             "connection", "");
-
-    
 
     /** The modules for which no step type stands. */
     private static final List<String> OWN_MODULES = List.of("""

@@ -1,7 +1,5 @@
 package dev.runbook.playbooks;
 
-import dev.runbook.language.Concealment;
-import java.util.function.Supplier;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.formats.jinja.DeferredValues;
 import dev.runbook.formats.jinja.JinjaException;
@@ -12,6 +10,7 @@ import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.formats.yaml.YamlValue.Sequence;
+import dev.runbook.language.Concealment;
 import dev.runbook.language.expression.ScalarFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Reads the {@code loop} or {@code with_NAME} of a task. */
 record TaskLoop(TaskScope scope) {
@@ -147,16 +147,18 @@ record TaskLoop(TaskScope scope) {
 
     /** Returns the name of the task for a plan, with the item if that is short and plain. */
     String describe(Map<String, Object> locals, Concealment concealment) {
-var task = scope.task;
-if (!locals.isEmpty() && (concealment == Concealment.ALL_VALUES || (findControl("label").isEmpty() && mayWriteItem(locals)))) {
-return task.describe();
-}
+        var task = scope.task;
+        if (!locals.isEmpty()
+                && (concealment == Concealment.ALL_VALUES
+                        || (findControl("label").isEmpty() && mayWriteItem(locals)))) {
+            return task.describe();
+        }
         var name = task.find("name")
                 .filter(value -> value instanceof Scalar scalar && scalar.isTemplate())
                 .flatMap(this::findPlainText)
                 .map(text -> task.findRole().map(role -> role.name() + " : ").orElse("") + text)
                 .orElseGet(task::describe);
-        var label = locals.isEmpty() 
+        var label = locals.isEmpty()
                 ? Optional.<String>empty()
                 : findControl("label")
                         .map(this::findPlainText)
@@ -169,13 +171,16 @@ return task.describe();
     }
 
     private boolean mayWriteItem(Map<String, Object> locals) {
-var variable = String.valueOf(locals.get("ansible_loop_var"));
-// The arguments under `args` are already evaluated, so they no longer show where the item goes.
-Supplier<Boolean> check = () -> scope.task.getModule().matches("copy|lineinfile|blockinfile|replace") && (scope.task.find("args").isPresent() || Concealment.mayWriteLoopItem(scope.readArguments(), variable));
-return scope.expansion.branches.explore(Condition.ALWAYS, check).stream().anyMatch(branch -> branch.value().orElse(true));
-}
+        var variable = String.valueOf(locals.get("ansible_loop_var"));
+        // The arguments under `args` are already evaluated, so they no longer show where the item goes.
+        Supplier<Boolean> check = () -> scope.task.getModule().matches("copy|lineinfile|blockinfile|replace")
+                && (scope.task.find("args").isPresent()
+                        || Concealment.mayWriteLoopItem(scope.readArguments(), variable));
+        return scope.expansion.branches.explore(Condition.ALWAYS, check).stream()
+                .anyMatch(branch -> branch.value().orElse(true));
+    }
 
-private Optional<String> findPlainText(YamlValue value) {
+    private Optional<String> findPlainText(YamlValue value) {
         var found = scope.expansion.branches.explore(Condition.ALWAYS, () -> scope.evaluate(value));
         return found.size() == 1 ? found.getFirst().value().flatMap(TaskLoop::toPlainText) : Optional.empty();
     }

@@ -1,6 +1,5 @@
 package dev.runbook.playbooks;
 
-import dev.runbook.language.Concealment;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
@@ -15,6 +14,7 @@ import dev.runbook.formats.jinja.JinjaValue;
 import dev.runbook.formats.jinja.LazyMap;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.inventory.InventoryHost;
+import dev.runbook.language.Concealment;
 import dev.runbook.language.StepWhenCondition.TaskCondition.HostTask;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ final class TaskRun {
     private final boolean isRescued;
     private final Optional<String> register;
     private String name;
-private Concealment concealment = Concealment.NONE;
+    private Concealment concealment = Concealment.NONE;
     private Optional<InventoryHost> delegate = Optional.empty();
 
     TaskRun(
@@ -90,7 +90,7 @@ private Concealment concealment = Concealment.NONE;
 
     void run(Condition base) {
         concealment = createScope(Map.of()).findConcealment();
-int failures = expansion.countFailures();
+        int failures = expansion.countFailures();
         var results = new LinkedHashMap<Condition, Map<Object, Object>>();
         if (!TaskLoop.hasLoop(task)) {
             results.put(base, runItem(base, Map.of()));
@@ -188,8 +188,8 @@ int failures = expansion.countFailures();
 
     private Map<Object, Object> runItem(Condition base, Map<String, Object> locals) {
         var scope = createScope(locals);
-concealment = scope.findConcealment();
-name = new TaskLoop(scope).describe(locals, concealment);
+        concealment = scope.findConcealment();
+        name = new TaskLoop(scope).describe(locals, concealment);
         var results = new LinkedHashMap<Condition, Map<Object, Object>>();
         for (var branch : explore(base, () -> new TaskEvaluator(createScope(locals)).evaluate())) {
             var evaluation = branch.value().orElseThrow();
@@ -235,7 +235,8 @@ name = new TaskLoop(scope).describe(locals, concealment);
                 result.put("failed", true);
                 failureText = text;
             }
-            case Outcome.Prefetch(var action) -> expansion.prefetch(concealment == Concealment.ALL_VALUES ? action.conceal() : action, condition);
+            case Outcome.Prefetch(var action) ->
+                expansion.prefetch(concealment == Concealment.ALL_VALUES ? action.conceal() : action, condition);
             case Outcome.Change(var type, var parameters, var flags) -> {
                 // The run cannot tell a later task that such a step has failed, so only an unobserved failure is
                 // ignored.
@@ -480,7 +481,11 @@ name = new TaskLoop(scope).describe(locals, concealment);
             if (isRescued) {
                 receivers.forEach(host -> host.failures.add(failed));
             } else if (failed.isAlways()) {
-                expansion.report(Refusals.create("assertion-failed", failureText.toString(), ""), task, state.name(), concealment);
+                expansion.report(
+                        Refusals.create("assertion-failed", failureText.toString(), ""),
+                        task,
+                        state.name(),
+                        concealment);
             } else {
                 writeCheck(failed, "the task succeeds", failureText);
             }
@@ -539,12 +544,13 @@ name = new TaskLoop(scope).describe(locals, concealment);
                 new Branches.Result(describeTask(), delegate.orElse(state.host).name(), sample));
     }
 
-    private HostTask toHostTask(
-            String id, Condition condition, String description, Optional<CommandResult> sample) {
+    private HostTask toHostTask(String id, Condition condition, String description, Optional<CommandResult> sample) {
         return new HostTask(
                 id,
                 Optional.of(condition).filter(holds -> !holds.isAlways()).map(Condition::toJinja),
-                description, sample, concealment);
+                description,
+                sample,
+                concealment);
     }
 
     private void writeCommand(
@@ -566,7 +572,7 @@ name = new TaskLoop(scope).describe(locals, concealment);
 
     private void writeCheck(Condition failed, String expectation, RunTimeText message) {
         var shown = concealment == Concealment.ALL_VALUES ? RunTimeText.of(Concealment.HIDDEN_FAILURE) : message;
-write(ActionStep.CHECK, new ControllerEvaluatedAction.Fail(expectation, shown), failed, "");
+        write(ActionStep.CHECK, new ControllerEvaluatedAction.Fail(expectation, shown), failed, "");
     }
 
     private void write(ActionStep type, Action action, Condition condition, String description) {

@@ -1,6 +1,5 @@
 package dev.runbook.playbooks;
 
-import dev.runbook.language.Concealment;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.formats.jinja.DeferredValues;
 import dev.runbook.formats.jinja.JinjaException;
@@ -13,6 +12,7 @@ import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.HostVariables;
 import dev.runbook.inventory.InventoryHost;
+import dev.runbook.language.Concealment;
 import dev.runbook.language.expression.ExpressionErrors;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -330,18 +330,25 @@ final class TaskScope {
     }
 
     /** Evaluates {@code no_log} and {@code diff}. A value that is invalid or not yet known hides what the keyword can hide. */
-Concealment findConcealment() {
-if (mayHaveFlag("no_log", true)) {
-return Concealment.ALL_VALUES;
-}
-return mayHaveFlag("diff", false) ? Concealment.FILE_CONTENT : Concealment.NONE;
-}
+    Concealment findConcealment() {
+        if (mayHaveFlag("no_log", true)) {
+            return Concealment.ALL_VALUES;
+        }
+        return mayHaveFlag("diff", false) ? Concealment.FILE_CONTENT : Concealment.NONE;
+    }
 
-private boolean mayHaveFlag(String key, boolean value) {
-return task.findInherited(key).isPresent() && expansion.branches.explore(Condition.ALWAYS, () -> with(Map.of()).findFlag(key).orElse(!value)).stream().anyMatch(branch -> branch.value().orElse(value) == value);
-}
+    private boolean mayHaveFlag(String key, boolean value) {
+        return task.findInherited(key).isPresent()
+                && expansion
+                        .branches
+                        .explore(
+                                Condition.ALWAYS,
+                                () -> with(Map.of()).findFlag(key).orElse(!value))
+                        .stream()
+                        .anyMatch(branch -> branch.value().orElse(value) == value);
+    }
 
-/** Returns whether all conditions hold. Each is a condition or a list of conditions. */
+    /** Returns whether all conditions hold. Each is a condition or a list of conditions. */
     boolean holds(List<YamlValue> conditions) {
         return conditions.stream()
                 .flatMap(value -> Task.listItems(Optional.of(value)).stream())

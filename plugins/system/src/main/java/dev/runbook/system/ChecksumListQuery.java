@@ -1,11 +1,11 @@
 package dev.runbook.system;
 
-import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.Checksum;
 import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.SecretMasker;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -24,7 +24,8 @@ record ChecksumListQuery(String algorithm, List<String> command) implements Plug
 
     @Override
     public HostQueryResult simulate(SimulatedHost host) {
-        host.recordAssumption("assuming that " + SecretMasker.maskSecrets(command.getLast()) + " has a checksum for the download");
+        host.recordAssumption(
+                "assuming that " + SecretMasker.maskSecrets(command.getLast()) + " has a checksum for the download");
         return new HostQueryResult.TextResult("0".repeat(Checksum.countDigits(algorithm)));
     }
 

@@ -1,6 +1,5 @@
 package dev.runbook.system;
 
-import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.PathAction;
@@ -9,6 +8,7 @@ import dev.runbook.api.model.Checksum;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
@@ -176,7 +176,8 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
         }
         Function<String, StepPlan> refuse = reason -> context.createPlanningFailure(
                 "no-checksum",
-                "cannot get the checksum of " + parameters.fileName() + " from " + SecretMasker.maskSecrets(value) + ": " + reason,
+                "cannot get the checksum of " + parameters.fileName() + " from " + SecretMasker.maskSecrets(value)
+                        + ": " + reason,
                 "correct the URL, or write the digest itself in `checksum`");
         return switch (context.findResult(query.get()).orElse(new HostQueryResult.NotFoundResult())) {
             case HostQueryResult.TextResult(var list) ->

@@ -1,10 +1,10 @@
 package dev.runbook.system;
 
-import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.action.PluginProbe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.SimulatedHost;
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.StoredName;
 
 /** Checks that a GET request without TLS, which curl sends from the host, returns status 200. */

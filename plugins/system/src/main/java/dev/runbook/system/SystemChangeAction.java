@@ -54,18 +54,20 @@ sealed interface SystemChangeAction extends PluginAction {
     record Apply(SystemChange change, Duration timeout, Optional<SecretText> password) implements SystemChangeAction {
         @Override
         public String describe() {
-            return isConcealed() ? "change the " + SystemChange.toWord(change.kind()) + " " + change.getOption("name") : change.description();
-}
+            return isConcealed()
+                    ? "change the " + SystemChange.toWord(change.kind()) + " " + change.getOption("name")
+                    : change.description();
+        }
 
-@Override
-public Apply conceal() {
-return new Apply(change.with("concealed", "yes"), timeout, password);
-}
+        @Override
+        public Apply conceal() {
+            return new Apply(change.with("concealed", "yes"), timeout, password);
+        }
 
-@Override
-public boolean isConcealed() {
-return change.options().containsKey("concealed");
-}
+        @Override
+        public boolean isConcealed() {
+            return change.options().containsKey("concealed");
+        }
 
         @Override
         public boolean requiresFreeDiskSpace() {

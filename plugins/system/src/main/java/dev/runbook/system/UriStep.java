@@ -1,9 +1,9 @@
 package dev.runbook.system;
 
-import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.RunTimeExpression;
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
@@ -131,7 +131,8 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
                 Optional.empty(),
                 context.timeoutOrDefault(Duration.ofSeconds(30)),
                 new RunCommandAction.CommandSideEffect.NoSideEffect(),
-                Optional.of("send " + parameters.method() + " " + SecretMasker.maskSecrets(parameters.url().toString())),
+                Optional.of("send " + parameters.method() + " "
+                        + SecretMasker.maskSecrets(parameters.url().toString())),
                 Optional.of(options))));
     }
 

@@ -84,6 +84,8 @@ class FileParametersTest extends LocalShellsTestBase {
 
     @Test
     void reportsOutputOfValidatorAndLeavesFile() throws Exception {
+        Files.setAttribute(directory, "unix:mode", 0755);
+
         var failure = getFailure(
                 apply("steps:\n- copy: {dest: DIR/app.conf, content: new, validate: \"sh -c 'basename %s; exit 3'\"}"));
         assertThat(failure.summary()).contains("failed validation: sh exited with status 3");

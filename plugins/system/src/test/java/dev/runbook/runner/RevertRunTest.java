@@ -53,6 +53,7 @@ class RevertRunTest extends LocalShellsTestBase {
     @Test
     void showsDiffAndChangesNothingIfFileIsEditedAfterPlan() throws Exception {
         var file = Files.writeString(directory.resolve("a.txt"), "original");
+        Files.setAttribute(directory, "unix:mode", 0755);
         Files.setAttribute(file, "unix:mode", 0644);
         try (var plan = (PlanResult.PreparedPlan)
                 planRevert(apply(WRITE.formatted("new")).run(), Optional.empty())) {

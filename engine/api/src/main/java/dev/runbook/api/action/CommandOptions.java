@@ -29,7 +29,8 @@ public record CommandOptions(
         boolean discardsOutput,
         Optional<RetryPolicy> retry,
         Optional<HttpRequest> request,
-        Optional<String> resultName, Optional<Boolean> concealed) {
+        Optional<String> resultName,
+        Optional<Boolean> concealed) {
     /**
      * The policy for retrying a user-defined command.
      *
@@ -63,11 +64,18 @@ public record CommandOptions(
         }
     }
 
-    public CommandOptions(Map<String, SecretText> environment, List<Integer> okCodes, boolean repeatable, boolean discardsOutput, Optional<RetryPolicy> retry, Optional<HttpRequest> request, Optional<String> resultName) {
-this(environment, okCodes, repeatable, discardsOutput, retry, request, resultName, Optional.empty());
-}
+    public CommandOptions(
+            Map<String, SecretText> environment,
+            List<Integer> okCodes,
+            boolean repeatable,
+            boolean discardsOutput,
+            Optional<RetryPolicy> retry,
+            Optional<HttpRequest> request,
+            Optional<String> resultName) {
+        this(environment, okCodes, repeatable, discardsOutput, retry, request, resultName, Optional.empty());
+    }
 
-public CommandOptions {
+    public CommandOptions {
         environment = Collections.unmodifiableSortedMap(new TreeMap<>(environment));
         okCodes = List.copyOf(okCodes);
     }
@@ -79,12 +87,14 @@ public CommandOptions {
     }
 
     public CommandOptions withResultName(String name) {
-        return new CommandOptions(environment, okCodes, repeatable, discardsOutput, retry, request, Optional.of(name), concealed);
-}
+        return new CommandOptions(
+                environment, okCodes, repeatable, discardsOutput, retry, request, Optional.of(name), concealed);
+    }
 
-CommandOptions conceal() {
-return new CommandOptions(environment, okCodes, repeatable, discardsOutput, retry, request, resultName, Optional.of(true));
-}
+    CommandOptions conceal() {
+        return new CommandOptions(
+                environment, okCodes, repeatable, discardsOutput, retry, request, resultName, Optional.of(true));
+    }
 
     /**
      * Returns the options for the command that undoes this command. The undo command gets the same environment
@@ -92,7 +102,14 @@ return new CommandOptions(environment, okCodes, repeatable, discardsOutput, retr
      */
     CommandOptions toUndoOptions() {
         return new CommandOptions(
-                environment, List.of(0), false, discardsOutput, Optional.empty(), Optional.empty(), Optional.empty(), concealed);
+                environment,
+                List.of(0),
+                false,
+                discardsOutput,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                concealed);
     }
 
     Stream<SecretText> streamValuesThatMayContainSecrets() {

@@ -133,7 +133,12 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
     public PathAction keepingExisting(boolean keeps) {
         requireSupport("keepingExisting", !keeps || isWrite());
         return with(new WriteOptions(
-                keeps, options.validator(), options.expectedSha256(), options.workPath(), options.permanentChange(), options.concealed()));
+                keeps,
+                options.validator(),
+                options.expectedSha256(),
+                options.workPath(),
+                options.permanentChange(),
+                options.concealed()));
     }
 
     /**
@@ -153,7 +158,8 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 other,
                 options.expectedSha256(),
                 options.workPath(),
-                options.permanentChange(), options.concealed()));
+                options.permanentChange(),
+                options.concealed()));
     }
 
     /**
@@ -168,7 +174,8 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 options.validator(),
                 Optional.of(sha256),
                 options.workPath(),
-                options.permanentChange(), options.concealed()));
+                options.permanentChange(),
+                options.concealed()));
     }
 
     /**
@@ -184,7 +191,8 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 options.validator(),
                 options.expectedSha256(),
                 Optional.of(workPath),
-                options.permanentChange(), options.concealed()));
+                options.permanentChange(),
+                options.concealed()));
     }
 
     /** Makes a rollback keep the change, and report it as a {@link RollbackStrategy.PermanentChange}. */
@@ -194,12 +202,19 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                 options.validator(),
                 options.expectedSha256(),
                 options.workPath(),
-                Optional.of(difference), options.concealed()));
+                Optional.of(difference),
+                options.concealed()));
     }
 
     @Override
     public PathAction conceal() {
-        return with(new WriteOptions(options.keepsExisting(), options.validator(), options.expectedSha256(), options.workPath(), options.permanentChange(), Optional.of(true)));
+        return with(new WriteOptions(
+                options.keepsExisting(),
+                options.validator(),
+                options.expectedSha256(),
+                options.workPath(),
+                options.permanentChange(),
+                Optional.of(true)));
     }
 
     @Override
@@ -235,7 +250,7 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                                                 + (copy.fileName().isEmpty() ? "/" : "") + " to ")
                                 + subject;
                     case Edit _ when isConcealed() -> "edit " + subject;
-case Edit edit -> "edit " + subject + ": " + edit.edit().describe();
+                    case Edit edit -> "edit " + subject + ": " + edit.edit().describe();
                     case WorkFile _ -> "install " + path;
                     case TreeAttributes _ -> "set the attributes of everything in " + subject;
                     case Directory _ -> "ensure that directory " + path + " exists" + attributes.describe();

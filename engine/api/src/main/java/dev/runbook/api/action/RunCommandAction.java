@@ -73,8 +73,9 @@ public record RunCommandAction(
         var run = new Effect.RunsCommand(
                 isRepeatable(),
                 options.flatMap(CommandOptions::resultName).isPresent(),
-                isConcealed() || (description.isPresent()
-                        && options.flatMap(CommandOptions::request).isEmpty()));
+                isConcealed()
+                        || (description.isPresent()
+                                && options.flatMap(CommandOptions::request).isEmpty()));
         return options.flatMap(CommandOptions::retry)
                         .flatMap(CommandOptions.RetryPolicy::until)
                         .isPresent()
@@ -84,17 +85,18 @@ public record RunCommandAction(
 
     @Override
     public String describe() {
-if (isConcealed()) {
-return (options.flatMap(CommandOptions::request).isPresent() ? "send a request" : "run a command") + " that `no_log` hides";
-}
+        if (isConcealed()) {
+            return (options.flatMap(CommandOptions::request).isPresent() ? "send a request" : "run a command")
+                    + " that `no_log` hides";
+        }
         return description.orElseGet(() -> "run `" + CommandText.formatCommandLine(argv) + "`");
     }
 
     @Override
     public String describeInPlan() {
-if (isConcealed()) {
-return describe();
-}
+        if (isConcealed()) {
+            return describe();
+        }
         return description.orElseGet(() -> describe()
                 + switch (effect) {
                     case CommandSideEffect.NoSideEffect() -> "  (read-only)";
@@ -134,17 +136,17 @@ return describe();
     @Override
     public List<String> command() {
         return isConcealed() ? List.of() : argv;
-}
+    }
 
-@Override
-public RunCommandAction conceal() {
-return options.isPresent() ? withOptions(options.get().conceal()) : this;
-}
+    @Override
+    public RunCommandAction conceal() {
+        return options.isPresent() ? withOptions(options.get().conceal()) : this;
+    }
 
-@Override
-public boolean isConcealed() {
-return options.flatMap(CommandOptions::concealed).orElse(false);
-}
+    @Override
+    public boolean isConcealed() {
+        return options.flatMap(CommandOptions::concealed).orElse(false);
+    }
 
     @Override
     public RollbackStrategy rollbackStrategy() {

@@ -138,10 +138,21 @@ public sealed interface TransferAction extends Action {
             String destination,
             String fileName,
             List<String> curlArguments,
-            Map<String, SecretText> environment, Duration timeout, Optional<Boolean> concealed) implements TransferAction {
-public DownloadUrl(CommandOptions.HttpRequest request, String path, Checksum checksum, String destination, String fileName, List<String> curlArguments, Map<String, SecretText> environment, Duration timeout) {
-this(request, path, checksum, destination, fileName, curlArguments, environment, timeout, Optional.empty());
-}
+            Map<String, SecretText> environment,
+            Duration timeout,
+            Optional<Boolean> concealed)
+            implements TransferAction {
+        public DownloadUrl(
+                CommandOptions.HttpRequest request,
+                String path,
+                Checksum checksum,
+                String destination,
+                String fileName,
+                List<String> curlArguments,
+                Map<String, SecretText> environment,
+                Duration timeout) {
+            this(request, path, checksum, destination, fileName, curlArguments, environment, timeout, Optional.empty());
+        }
 
         public DownloadUrl {
             curlArguments = List.copyOf(curlArguments);
@@ -151,20 +162,29 @@ this(request, path, checksum, destination, fileName, curlArguments, environment,
         @Override
         public String describe() {
             if (isConcealed()) {
-return "download a URL that `no_log` hides";
-}
-return "download " + SecretMasker.maskSecrets(request.url().toString()) + " (" + checksum + ")";
+                return "download a URL that `no_log` hides";
+            }
+            return "download " + SecretMasker.maskSecrets(request.url().toString()) + " (" + checksum + ")";
         }
 
-@Override
-public DownloadUrl conceal() {
-return new DownloadUrl(request, path, checksum, destination, fileName, curlArguments, environment, timeout, Optional.of(true));
-}
+        @Override
+        public DownloadUrl conceal() {
+            return new DownloadUrl(
+                    request,
+                    path,
+                    checksum,
+                    destination,
+                    fileName,
+                    curlArguments,
+                    environment,
+                    timeout,
+                    Optional.of(true));
+        }
 
-@Override
-public boolean isConcealed() {
-return concealed.orElse(false);
-}
+        @Override
+        public boolean isConcealed() {
+            return concealed.orElse(false);
+        }
 
         /** Adds time for the checksums to the timeout of curl. */
         @Override

@@ -1,12 +1,12 @@
 package dev.runbook.runtime.execute;
 
-import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.execute.RevertScheduler.Position;
 import dev.runbook.runtime.journal.MarkRevertedAction;
 import dev.runbook.runtime.journal.RunState;
@@ -37,9 +37,9 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
     public static final String NAME_PREFIX = "Revert of run ";
 
     /** Marks a step that takes back a concealed change, so that the revert of the revert has no diff either. */
-private static final StepExecutionRole CONCEALED = new StepExecutionRole("CONCEALED");
+    private static final StepExecutionRole CONCEALED = new StepExecutionRole("CONCEALED");
 
-private record HostRevert(Map<Position, HostPlan> steps, List<Problem> problems) {}
+    private record HostRevert(Map<Position, HostPlan> steps, List<Problem> problems) {}
 
     public Planner.PlanningResult build(RunIdentity identity, Facts facts) {
         var problems = new ArrayList<Problem>();
@@ -66,9 +66,11 @@ private record HostRevert(Map<Position, HostPlan> steps, List<Problem> problems)
         merged.forEach((position, hosts) -> {
             var source = state.plan().orElseThrow().steps().get(position.source());
             var name = (position.rank() == 0 ? "Revert: " : "After the revert: ") + source.name();
-            boolean isConcealed = source.roles().contains(CONCEALED) || source.actions().values().stream().flatMap(List::stream).anyMatch(Action::isConcealed);
-hosts.replaceAll((_, plan) -> plan.withoutDiffsOf(_ -> isConcealed));
-steps.add(new PlannedStep(steps.size(), name, source.type(), isConcealed ? Set.of(CONCEALED) : Set.of(), hosts, false, true));
+            boolean isConcealed = source.roles().contains(CONCEALED)
+                    || source.actions().values().stream().flatMap(List::stream).anyMatch(Action::isConcealed);
+            hosts.replaceAll((_, plan) -> plan.withoutDiffsOf(_ -> isConcealed));
+            steps.add(new PlannedStep(
+                    steps.size(), name, source.type(), isConcealed ? Set.of(CONCEALED) : Set.of(), hosts, false, true));
         });
         var scheduled = new ArrayList<>(
                 new RollbackRestartScheduler(steps, facts, identity, problems::add).deferRollbackRestarts());

@@ -1,23 +1,23 @@
 package dev.runbook.runtime.plan;
 
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
-import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PathResolution;
+import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.step.StepContext;
-import dev.runbook.language.Concealment;
 import dev.runbook.api.step.StepType;
-import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.Action;
-import java.util.function.Predicate;
-import java.util.Objects;
+import dev.runbook.language.Concealment;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.HashSet;
-import java.util.Set;
-import java.util.Map;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Keeps the content of private files, and the values of tasks with {@code no_log} or {@code diff: false}, out of
@@ -34,15 +34,26 @@ final class ContentConcealer {
     private final Set<String> exemptStepTypes = new HashSet<>();
 
     /** Returns the action as the plan must have it, given the predicted states of the host around it. */
-    Action inspect(Action action, StepType<?> type, Concealment requested, StepContext context, PredictedHostState before, PredictedHostState after) {
+    Action inspect(
+            Action action,
+            StepType<?> type,
+            Concealment requested,
+            StepContext context,
+            PredictedHostState before,
+            PredictedHostState after) {
         if (type.showsChangesToPrivateFiles()) {
             exemptStepTypes.add(type.name());
             return action;
         }
         boolean conceals = requested == Concealment.ALL_VALUES;
-        var paths = action.changesOnlyPaths() && !action.isTransfer() ? listDestinations(action, before) : List.<String>of();
+        var paths = action.changesOnlyPaths() && !action.isTransfer()
+                ? listDestinations(action, before)
+                : List.<String>of();
         for (var path : paths) {
-            if (requested != Concealment.NONE || isPrivate(before, path) || isPrivate(after, path) || mayGetPrivateMode(action, path, context, before)) {
+            if (requested != Concealment.NONE
+                    || isPrivate(before, path)
+                    || isPrivate(after, path)
+                    || mayGetPrivateMode(action, path, context, before)) {
                 privateFiles.add(new HostFile(context.host(), path));
                 conceals = true;
             }
@@ -58,12 +69,17 @@ final class ContentConcealer {
         }
         return step.mapHosts((host, plan) -> {
             var state = Objects.requireNonNull(finalStates.get(host));
-            Predicate<String> isHidden = path -> privateFiles.contains(new HostFile(host, path)) || isPrivate(state, path);
+            Predicate<String> isHidden =
+                    path -> privateFiles.contains(new HostFile(host, path)) || isPrivate(state, path);
             var actions = new ArrayList<Action>();
             for (var action : plan.actions()) {
-                actions.add(destinations.getOrDefault(action, List.of()).stream().anyMatch(isHidden) ? action.conceal() : action);
+                actions.add(
+                        destinations.getOrDefault(action, List.of()).stream().anyMatch(isHidden)
+                                ? action.conceal()
+                                : action);
             }
-            return new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers(), plan.guard()).withoutDiffsOf(isHidden);
+            return new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers(), plan.guard())
+                    .withoutDiffsOf(isHidden);
         });
     }
 
@@ -77,24 +93,27 @@ final class ContentConcealer {
         }
         var resolved = new ArrayList<String>();
         for (var path : named) {
-            resolved.add(switch (PathResolution.resolve(state, path, action.hasEffect(Effect.ChangesPath.class))) {
-                case PathResolution.Resolved found -> found.path();
-                case PathResolution.NotInspected guess -> guess.path();
-                case PathResolution.MissingParent _, PathResolution.Unresolvable _ -> path;
-            });
+            resolved.add(
+                    switch (PathResolution.resolve(state, path, action.hasEffect(Effect.ChangesPath.class))) {
+                        case PathResolution.Resolved found -> found.path();
+                        case PathResolution.NotInspected guess -> guess.path();
+                        case PathResolution.MissingParent _, PathResolution.Unresolvable _ -> path;
+                    });
         }
         return resolved;
     }
 
     /** Returns whether a file that the plan has not seen may be private after the action. */
-    private static boolean mayGetPrivateMode(Action action, String path, StepContext context, PredictedHostState before) {
+    private static boolean mayGetPrivateMode(
+            Action action, String path, StepContext context, PredictedHostState before) {
         if (before.findPathState(path).flatMap(PathState::findAttributes).isPresent()) {
             return false;
         }
         // An earlier command or package may create the file that an edit expects, with any mode.
         boolean isUnknown = action.hasEffect(Effect.ChangesPath.class) && !before.hasReliableFiles();
         int umask = Integer.parseInt(context.identity().umask().orElse(HostQueryResult.NodeIdentity.USUAL_UMASK), 8);
-        var attributes = isUnknown ? PathAttributes.PRIVATE_FILE : new PathAttributes("%04o".formatted(0666 & ~umask), 0, 0);
+        var attributes =
+                isUnknown ? PathAttributes.PRIVATE_FILE : new PathAttributes("%04o".formatted(0666 & ~umask), 0, 0);
         for (var effect : action.streamEffects(Effect.SetsAttributes.class).toList()) {
             attributes = effect.attributes().applyTo(attributes);
         }
@@ -107,7 +126,8 @@ final class ContentConcealer {
         for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
             if (state.findPathState(path.substring(0, slash)).orElse(null) instanceof PathState.Directory directory) {
                 int mode = Integer.parseInt(directory.attributes().mode(), 8);
-                // mktemp gives every directory in /tmp the mode 0700, which says nothing about a tree that is built there.
+                // mktemp gives every directory in /tmp the mode 0700, which says nothing about a tree that is built
+                // there.
                 boolean isTopOfTemporaryTree = (parentMode & STICKY) != 0 && slash < path.lastIndexOf('/');
                 if ((mode & OTHERS_SEARCH) == 0 && !isTopOfTemporaryTree) {
                     return true;
@@ -115,6 +135,10 @@ final class ContentConcealer {
                 parentMode = mode;
             }
         }
-        return state.findPathState(path).filter(found -> !(found instanceof PathState.Directory)).flatMap(PathState::findAttributes).filter(attributes -> !attributes.isWorldReadable()).isPresent();
+        return state.findPathState(path)
+                .filter(found -> !(found instanceof PathState.Directory))
+                .flatMap(PathState::findAttributes)
+                .filter(attributes -> !attributes.isWorldReadable())
+                .isPresent();
     }
 }

@@ -1,6 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import java.util.function.Predicate;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.PredictedHostState;
@@ -10,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -64,12 +64,16 @@ public record HostPlan(
     }
 
     /** Replaces the diffs of the selected paths by a note. */
-public HostPlan withoutDiffsOf(Predicate<String> isHidden) {
-var shown = diffs.stream().filter(diff -> !isHidden.test(diff.path())).toList();
-return shown.size() == diffs.size() ? this : new HostPlan(actions, notes, shown, triggers, guard).withNote("no diff is shown, because the file is private, or `no_log` or `diff: false` hides it");
-}
+    public HostPlan withoutDiffsOf(Predicate<String> isHidden) {
+        var shown = diffs.stream().filter(diff -> !isHidden.test(diff.path())).toList();
+        return shown.size() == diffs.size()
+                ? this
+                : new HostPlan(actions, notes, shown, triggers, guard)
+                        .withNote(
+                                "no diff is shown, because the file is private, or `no_log` or `diff: false` hides it");
+    }
 
-/** Adds a note, unless the note is empty. */
+    /** Adds a note, unless the note is empty. */
     HostPlan withNote(String note) {
         var all = Stream.concat(notes.stream(), Stream.of(note).filter(text -> !text.isEmpty()));
         return new HostPlan(actions, all.toList(), diffs, triggers, guard);

@@ -1,6 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import java.util.function.BiFunction;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.ConfirmationPrompt;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -113,12 +113,13 @@ public record PlannedStep(
     }
 
     PlannedStep withoutDiffs() {
-return mapHosts((_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of(), plan.triggers(), plan.guard()));
-}
+        return mapHosts(
+                (_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of(), plan.triggers(), plan.guard()));
+    }
 
-PlannedStep mapHosts(BiFunction<String, HostPlan, HostPlan> change) {
-var changed = new LinkedHashMap<>(hosts);
-changed.replaceAll(change);
+    PlannedStep mapHosts(BiFunction<String, HostPlan, HostPlan> change) {
+        var changed = new LinkedHashMap<>(hosts);
+        changed.replaceAll(change);
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 

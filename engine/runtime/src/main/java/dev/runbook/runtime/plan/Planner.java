@@ -1,7 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.language.StepWhenCondition.TaskCondition.HostTask;
-import dev.runbook.language.Concealment;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
@@ -17,11 +15,13 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.inventory.InventoryHost;
+import dev.runbook.language.Concealment;
 import dev.runbook.language.HandlerCall;
 import dev.runbook.language.Runbook;
 import dev.runbook.language.RunbookLoadResult;
 import dev.runbook.language.Step;
 import dev.runbook.language.StepWhenCondition;
+import dev.runbook.language.StepWhenCondition.TaskCondition.HostTask;
 import dev.runbook.language.bind.StepInvocation;
 import dev.runbook.language.expression.ExpressionScope;
 import dev.runbook.language.expression.ParameterBindingResult;
@@ -76,7 +76,7 @@ public final class Planner {
     private final CommandOutputRegistrar results = new CommandOutputRegistrar();
     private final NotificationTracker notifications = new NotificationTracker();
     private final GuardPlanner guards = new GuardPlanner();
-private final ContentConcealer concealer = new ContentConcealer();
+    private final ContentConcealer concealer = new ContentConcealer();
     private final List<Problem> problems = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
 
@@ -166,7 +166,7 @@ private final ContentConcealer concealer = new ContentConcealer();
             }
         }
         steps.replaceAll(step -> concealer.complete(step, states));
-if (problems.stream().anyMatch(Problem::isError)) {
+        if (problems.stream().anyMatch(Problem::isError)) {
             return new PlanningResult.RejectedPlan(deduplicateProblems());
         }
         warnAboutTasksWithoutUndo(steps);
@@ -463,8 +463,9 @@ if (problems.stream().anyMatch(Problem::isError)) {
                 Set.copyOf(earlierEffects),
                 laterEffects.effectsAfter(host, position),
                 step.timeout());
-        var concealment = GuardPlanner.findTask(step, scope).map(HostTask::concealment).orElse(Concealment.NONE);
-return switch (results.addCommandResultOutputs(
+        var concealment =
+                GuardPlanner.findTask(step, scope).map(HostTask::concealment).orElse(Concealment.NONE);
+        return switch (results.addCommandResultOutputs(
                 bindParametersAndPlanStep(step.call(), scope, context, rules), step, host)) {
             case StepPlan.PlanningFailure(var causes)
             when causes.size() == 1 && causes.getFirst().code().equals(StepPlan.PlanningFailure.COMPONENT_MISSING) -> {
@@ -490,7 +491,8 @@ return switch (results.addCommandResultOutputs(
             }
             case StepPlan.PlanningFailure(var causes) -> {
                 // An exceeded limit is a mistake in the runbook, even if only a host's file reveals it.
-                rejectCurrentStep(causes.stream().map(concealment::applyTo)
+                rejectCurrentStep(causes.stream()
+                        .map(concealment::applyTo)
                         .map(cause -> cause.code().equals("evaluation-limit")
                                         && cause.where() instanceof Problem.ProblemLocation.HostLocation
                                 ? Problem.at(
@@ -510,18 +512,20 @@ return switch (results.addCommandResultOutputs(
                 for (var action : planned.actions()) {
 
                     var before = state;
-state = action.predictState(before);
-actions.add(concealer.inspect(action, step.call().type(), concealment, context, before, state));
-}
-ReadOnlyPathCheck.findProblems(actions, context).forEach(this::reportProblem);
-PrivilegeCheck.findProblem(actions, context).ifPresent(this::reportProblem);
+                    state = action.predictState(before);
+                    actions.add(concealer.inspect(action, step.call().type(), concealment, context, before, state));
+                }
+                ReadOnlyPathCheck.findProblems(actions, context).forEach(this::reportProblem);
+                PrivilegeCheck.findProblem(actions, context).ifPresent(this::reportProblem);
                 states.put(host, state);
                 predicted = step.call().type().predictFacts(context);
                 recordOutputs(step, scope.host().name(), planned.outputs());
 
                 // The notes about a change can quote its old and new values.
-var notes = concealment == Concealment.ALL_VALUES && !actions.isEmpty() ? List.<String>of() : planned.notes();
-plans.put(host, new HostPlan(actions, notes, planned.diffs()));
+                var notes = concealment == Concealment.ALL_VALUES && !actions.isEmpty()
+                        ? List.<String>of()
+                        : planned.notes();
+                plans.put(host, new HostPlan(actions, notes, planned.diffs()));
                 planned.question().ifPresent(questions::add);
                 yield planned.commits();
             }

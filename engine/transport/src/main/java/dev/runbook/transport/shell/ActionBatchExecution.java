@@ -1,8 +1,6 @@
 package dev.runbook.transport.shell;
 
 import com.google.common.base.Throwables;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import com.google.common.collect.Maps;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
@@ -50,6 +48,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Executes one batch of actions. Consecutive actions that run entirely on the host are sent as a single script. Actions
@@ -195,7 +195,9 @@ final class ActionBatchExecution {
             throws ShellDisconnectedException, PreviousBatchStillRunningException {
         for (int attempt = 1; ; attempt++) {
             var result = failAttemptIfRetryConditionIsUnmet(
-                    ActionResultParser.parseActionResult(command, sendAndAwait(index, calls.get(index)), watch), command, policy);
+                    ActionResultParser.parseActionResult(command, sendAndAwait(index, calls.get(index)), watch),
+                    command,
+                    policy);
             if (!(result instanceof ActionResult.FailedResult(var failure, var took))) {
                 return result;
             }
@@ -214,14 +216,19 @@ final class ActionBatchExecution {
     }
 
     /** Turns a successful attempt into a failure if the attempt does not meet the {@code until} condition. */
-    private ActionResult failAttemptIfRetryConditionIsUnmet(ActionResult attempt, RunCommandAction command, CommandOptions.RetryPolicy policy) {
+    private ActionResult failAttemptIfRetryConditionIsUnmet(
+            ActionResult attempt, RunCommandAction command, CommandOptions.RetryPolicy policy) {
         return attempt instanceof ActionResult.SuccessResult success
                 ? policy.until()
                         .flatMap(until -> success.output()
                                 .map(output -> evaluation.findUntilViolation(until, output))
                                 .orElse(Optional.of("the `until` condition cannot be evaluated, because the"
                                         + " command's output was not received")))
-                        .map(violation -> ActionResultParser.createFailedResult(command.isConcealed() ? "the `until` condition is not met, and `no_log` hides the result" : violation, watch))
+                        .map(violation -> ActionResultParser.createFailedResult(
+                                command.isConcealed()
+                                        ? "the `until` condition is not met, and `no_log` hides the result"
+                                        : violation,
+                                watch))
                         .orElse(attempt)
                 : attempt;
     }
@@ -360,7 +367,7 @@ final class ActionBatchExecution {
         } catch (RuntimeException | LinkageError e) {
             // A defect in a plugin must lead to a rollback, and not end the controller in the middle of a step.
             result = ActionResultParser.createFailedResult("the action threw " + e, watch);
-LOG.error("an action threw {}", masker.apply(Throwables.getStackTraceAsString(e)));
+            LOG.error("an action threw {}", masker.apply(Throwables.getStackTraceAsString(e)));
         }
         var lost = disconnect.get();
         if (lost != null) {
@@ -531,8 +538,14 @@ LOG.error("an action threw {}", masker.apply(Throwables.getStackTraceAsString(e)
                     took, quotesOutput ? note.map(masker) : note, output.map(each -> each.mapOutput(masker)));
         }
         // The description and the output of an action can quote a user's values. The journal has both.
-LOG.debug("{}: {} of run {} ended with {} in {} ms", controllerActions.node().name(), batch.actions().get(results.size()).kind(), batch.run(), result.getClass().getSimpleName(), result.took().toMillis());
-results.add(result);
+        LOG.debug(
+                "{}: {} of run {} ended with {} in {} ms",
+                controllerActions.node().name(),
+                batch.actions().get(results.size()).kind(),
+                batch.run(),
+                result.getClass().getSimpleName(),
+                result.took().toMillis());
+        results.add(result);
         listener.onFinished(results.size() - 1, result);
         watch = Stopwatch.createStarted();
     }

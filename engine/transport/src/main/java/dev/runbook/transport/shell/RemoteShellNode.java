@@ -1,7 +1,5 @@
 package dev.runbook.transport.shell;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.PluginProbe;
@@ -48,6 +46,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A host on which actions run through a remote shell. Connects on first use, and reconnects after a lost connection.
@@ -132,9 +132,13 @@ public final class RemoteShellNode implements Node {
     @Override
     public List<HostQueryResult> query(List<HostQuery> queries, Duration deadline) throws NodeUnreachableException {
         var watch = Stopwatch.createStarted();
-var results = runWithShell(shell -> new QueryExecution(shell, secrets, deadline, queries).run());
-LOG.debug("{}: answered a batch of queries (size {}) in {} ms", name, queries.size(), watch.elapsed().toMillis());
-return results;
+        var results = runWithShell(shell -> new QueryExecution(shell, secrets, deadline, queries).run());
+        LOG.debug(
+                "{}: answered a batch of queries (size {}) in {} ms",
+                name,
+                queries.size(),
+                watch.elapsed().toMillis());
+        return results;
     }
 
     @Override
@@ -169,7 +173,7 @@ return results;
             execution.run(current.session(), token);
         } catch (ShellDisconnectedException e) {
             logLostConnection(e);
-// The action results already report the lost connection. The next call reconnects to the host.
+            // The action results already report the lost connection. The next call reconnects to the host.
             dropConnection();
         } finally {
             running = null;
@@ -414,10 +418,10 @@ return results;
     }
 
     private void logLostConnection(ShellDisconnectedException cause) {
-LOG.warn("{}: the connection was lost: {}", name, maskSecrets(String.valueOf(cause.getMessage())));
-}
+        LOG.warn("{}: the connection was lost: {}", name, maskSecrets(String.valueOf(cause.getMessage())));
+    }
 
-private void dropConnection() {
+    private void dropConnection() {
         var current = link;
         link = null;
         services.forEach(HostService::onDisconnect);
@@ -437,7 +441,7 @@ private void dropConnection() {
             return work.apply(ensureConnected().shell());
         } catch (ShellDisconnectedException e) {
             logLostConnection(e);
-dropConnection();
+            dropConnection();
             throw new NodeUnreachableException(
                     name + " is not responding: " + e.getMessage(),
                     "check the host and the network connection, then try again");

@@ -1,8 +1,6 @@
 package dev.runbook.transport.shell;
 
 import dev.runbook.transport.shell.wire.Stopwatch;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -47,6 +45,8 @@ import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.net.URIAuthority;
 import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends HTTP/1.1 requests to one server through a tunnel. The Host header and the certificate check use the server's own
@@ -199,17 +199,21 @@ public final class TunnelledHttpClient implements AutoCloseable {
             request.setEntity(new ByteArrayEntity(body.getBytes(StandardCharsets.UTF_8), null));
         }
         // The query can contain a token.
-var subject = method + " " + route.getSchemeName() + "://" + authority + path.split("\\?", 2)[0];
-var watch = Stopwatch.createStarted();
-try {
-var response = requester.execute(route, request, timeout, HttpCoreContext.create());
-LOG.debug("{} returned status {} in {} ms", subject, response.getCode(), watch.elapsed().toMillis());
-return response;
+        var subject = method + " " + route.getSchemeName() + "://" + authority + path.split("\\?", 2)[0];
+        var watch = Stopwatch.createStarted();
+        try {
+            var response = requester.execute(route, request, timeout, HttpCoreContext.create());
+            LOG.debug(
+                    "{} returned status {} in {} ms",
+                    subject,
+                    response.getCode(),
+                    watch.elapsed().toMillis());
+            return response;
         } catch (HttpException e) {
             throw new ProtocolException("the response is not valid HTTP");
         } catch (IOException e) {
             LOG.warn("{} failed after {} ms", subject, watch.elapsed().toMillis(), e);
-// If the server has restarted, the other connections are broken too.
+            // If the server has restarted, the other connections are broken too.
             requester.closeIdle(TimeValue.ZERO_MILLISECONDS);
             throw e;
         }

@@ -1,7 +1,5 @@
 package dev.runbook.transport.ssh;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.formats.ssh.HostConnectionConfig.SshConnection;
 import dev.runbook.transport.LoginRejectedException;
@@ -14,6 +12,8 @@ import java.util.regex.Pattern;
 import net.schmizz.keepalive.KeepAliveRunner;
 import net.schmizz.sshj.SSHClient;
 import net.schmizz.sshj.userauth.UserAuthException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens SSH connections, through any jump hosts. All hosts share one instance, which caches decrypted keys. */
 public final class SshConnector {
@@ -81,8 +81,13 @@ public final class SshConnector {
                     node + ": no SSH credentials are available" + describeSkippedKeys(credentials),
                     "specify a key with ansible_ssh_private_key_file, or load a key into ssh-agent");
         }
-        LOG.debug("{}: connecting to {} port {} as {}", node, target.host().address(), target.host().port(), target.host().user());
-var client = new JumpHostSshClient(target, jumpClient);
+        LOG.debug(
+                "{}: connecting to {} port {} as {}",
+                node,
+                target.host().address(),
+                target.host().port(),
+                target.host().user());
+        var client = new JumpHostSshClient(target, jumpClient);
         try {
             openConnection(node, client, target, jumps, jumpClient);
             authenticate(node, client, target.host(), credentials);
@@ -121,7 +126,7 @@ var client = new JumpHostSshClient(target, jumpClient);
                     node + ": cannot resolve host name " + ssh.address(), "check ansible_host and DNS");
         } catch (IOException e) {
             LOG.warn("{}: the SSH handshake failed", node, e);
-if (hostKeys.rejection().isPresent()) {
+            if (hostKeys.rejection().isPresent()) {
                 throw hostKeys.rejection().get();
             }
             var rejection = NoDelaySocketFactory.findRejectionMessage(client.getSocket());
@@ -166,7 +171,7 @@ if (hostKeys.rejection().isPresent()) {
         try {
             client.auth(ssh.user(), credentials.methods());
         } catch (UserAuthException e) {
-LOG.warn("{}: the SSH login failed", node, e);
+            LOG.warn("{}: the SSH login failed", node, e);
             throw new LoginRejectedException(
                     node + ": SSH authentication failed for user " + ssh.user() + " (tried "
                             + String.join(", ", credentials.offered()) + ")" + describeSkippedKeys(credentials),

@@ -1,8 +1,7 @@
 package dev.runbook.transport.shell.result;
 
-import dev.runbook.api.action.PathAction;
-import java.util.regex.Pattern;
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
@@ -13,14 +12,16 @@ import dev.runbook.transport.shell.wire.ScriptResult;
 import dev.runbook.transport.shell.wire.Stopwatch;
 import java.time.Duration;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts shell script results to action results. */
 public final class ActionResultParser {
     private static final int MAX_FAILURE_OUTPUT_LENGTH = 4096;
 
-/** The phrases with which the shell library says why a program failed. The rest of its message quotes the command. */
-private static final Pattern FAILURE_REASON = Pattern.compile("timed out after \\d+ s|^cancelled|could not be executed|(?:HTTP|exited with) status \\d+|outcome is unknown");
+    /** The phrases with which the shell library says why a program failed. The rest of its message quotes the command. */
+    private static final Pattern FAILURE_REASON = Pattern.compile(
+            "timed out after \\d+ s|^cancelled|could not be executed|(?:HTTP|exited with) status \\d+|outcome is unknown");
 
     private ActionResultParser() {}
 
@@ -46,11 +47,13 @@ private static final Pattern FAILURE_REASON = Pattern.compile("timed out after \
                 command,
                 code,
                 // A note may say where data has gone, which matters no less after a failure.
-                hidesOutput(action) ? "" : output.map(ActionResultParser::formatOutputTail)
-                        .orElseGet(() -> outcome.collectNotes()
-                                        .map(notes -> notes + "\n")
-                                        .orElse("")
-                                + outcome.errors()));
+                hidesOutput(action)
+                        ? ""
+                        : output.map(ActionResultParser::formatOutputTail)
+                                .orElseGet(() -> outcome.collectNotes()
+                                                .map(notes -> notes + "\n")
+                                                .orElse("")
+                                        + outcome.errors()));
         if (outcome.findMarker("barred").isPresent()) {
             return new ActionResult.UndeliveredResult(failure, elapsed);
         }
@@ -86,20 +89,21 @@ private static final Pattern FAILURE_REASON = Pattern.compile("timed out after \
         return action instanceof WaitForProbeAction
                 ? formatWaitFailure(elapsed, outcome.describeFailure())
                 : describeFailure(action, outcome);
-}
+    }
 
-private static String describeFailure(Action action, ScriptResult outcome) {
-if (!hidesOutput(action)) {
-return outcome.describeFailure();
-}
-var reason = FAILURE_REASON.matcher(outcome.describeFailure());
-return "the task failed" + (reason.find() ? " (" + reason.group() + ")" : "") + ", and `no_log` hides the details";
-}
+    private static String describeFailure(Action action, ScriptResult outcome) {
+        if (!hidesOutput(action)) {
+            return outcome.describeFailure();
+        }
+        var reason = FAILURE_REASON.matcher(outcome.describeFailure());
+        return "the task failed" + (reason.find() ? " (" + reason.group() + ")" : "")
+                + ", and `no_log` hides the details";
+    }
 
-/** The errors of a path action name only paths, because the output of its validator stays on the host. */
-private static boolean hidesOutput(Action action) {
-return action.isConcealed() && !(action instanceof PathAction);
-}
+    /** The errors of a path action name only paths, because the output of its validator stays on the host. */
+    private static boolean hidesOutput(Action action) {
+        return action.isConcealed() && !(action instanceof PathAction);
+    }
 
     /**
      * Formats the error message for a wait that failed. The message omits the awaited condition, which is always

@@ -148,9 +148,9 @@ public record PathScriptRenderer(PathAction action, String record, Secrets secre
         var options = action.options();
         var call = new ArrayList<String>();
         if (action.isConcealed() && options.validator().isPresent()) {
-call.add("rb_with_concealed_content");
-}
-if (!options.equals(WriteOptions.NONE)) {
+            call.add("rb_with_concealed_content");
+        }
+        if (!options.equals(WriteOptions.NONE)) {
             call.addAll(List.of(
                     "rb_with_write_options",
                     options.keepsExisting() ? "keep" : "replace",

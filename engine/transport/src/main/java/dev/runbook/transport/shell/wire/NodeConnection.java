@@ -1,11 +1,11 @@
 package dev.runbook.transport.shell.wire;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import dev.runbook.api.action.NodeUnreachableException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A connection to a host, together with its shell and its open tunnels. */
 public final class NodeConnection implements AutoCloseable {
@@ -29,21 +29,25 @@ public final class NodeConnection implements AutoCloseable {
             throws NodeUnreachableException {
         // Waiting for a connection permit cannot block forever, because every connection attempt has a timeout.
         CONNECT_PERMITS.acquireUninterruptibly();
-var watch = Stopwatch.createStarted();
+        var watch = Stopwatch.createStarted();
         try {
             var transport = opener.open();
             try {
                 var connection = new NodeConnection(transport, start.launchShell(transport, false));
-LOG.info("{}: connected in {} ms", start.host(), watch.elapsed().toMillis());
-return connection;
+                LOG.info("{}: connected in {} ms", start.host(), watch.elapsed().toMillis());
+                return connection;
             } catch (NodeUnreachableException e) {
                 transport.close();
                 throw e;
             }
         } catch (NodeUnreachableException e) {
-LOG.warn("{}: cannot connect after {} ms", start.host(), watch.elapsed().toMillis(), e);
-throw e;
-} finally {
+            LOG.warn(
+                    "{}: cannot connect after {} ms",
+                    start.host(),
+                    watch.elapsed().toMillis(),
+                    e);
+            throw e;
+        } finally {
             CONNECT_PERMITS.release();
         }
     }

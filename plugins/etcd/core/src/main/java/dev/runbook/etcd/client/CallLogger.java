@@ -1,17 +1,17 @@
 package dev.runbook.etcd.client;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.Status;
-import io.grpc.Metadata;
-import io.grpc.Channel;
+import com.google.common.base.Stopwatch;
 import io.grpc.CallOptions;
-import io.grpc.MethodDescriptor;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
-import com.google.common.base.Stopwatch;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Logs the method, status and duration of each gRPC call. Messages and headers can contain secrets, and are left out. */
 final class CallLogger implements ClientInterceptor {
@@ -26,7 +26,14 @@ final class CallLogger implements ClientInterceptor {
                 var logging = new SimpleForwardingClientCallListener<R>(listener) {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        LOG.atDebug().setCause(status.isOk() ? null : status.asException()).log("{}: {} ended with {} in {} ms", channel.authority(), method.getFullMethodName(), status.getCode(), watch.elapsed().toMillis());
+                        LOG.atDebug()
+                                .setCause(status.isOk() ? null : status.asException())
+                                .log(
+                                        "{}: {} ended with {} in {} ms",
+                                        channel.authority(),
+                                        method.getFullMethodName(),
+                                        status.getCode(),
+                                        watch.elapsed().toMillis());
                         super.onClose(status, trailers);
                     }
                 };

@@ -1,8 +1,6 @@
 package dev.runbook.objects.undelete;
 
 import com.google.common.base.Stopwatch;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import com.google.common.net.HostAndPort;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -35,6 +33,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -375,9 +375,9 @@ public final class ApiClient implements AutoCloseable {
 
     private ObjectNode sendRequest(HttpRequest.Builder request, UnaryOperator<String> redactor) throws ApiException {
         var built = request.build();
-var subject = built.method() + " " + built.uri().getHost() + built.uri().getRawPath();
-var watch = Stopwatch.createStarted();
-HttpResponse<byte[]> response;
+        var subject = built.method() + " " + built.uri().getHost() + built.uri().getRawPath();
+        var watch = Stopwatch.createStarted();
+        HttpResponse<byte[]> response;
         try {
             // The HTTP client's own timeout covers only the response headers, not the body.
             response = http.sendAsync(built, byte[].class)
@@ -385,9 +385,13 @@ HttpResponse<byte[]> response;
                     .join();
         } catch (CompletionException | UncheckedIOException e) {
             LOG.warn("{} failed after {} ms", subject, watch.elapsed().toMillis(), e);
-throw new ApiException(0, "no response from " + describeCluster() + ": " + describeCause(e));
+            throw new ApiException(0, "no response from " + describeCluster() + ": " + describeCause(e));
         }
-LOG.debug("{} returned status {} in {} ms", subject, response.code(), watch.elapsed().toMillis());
+        LOG.debug(
+                "{} returned status {} in {} ms",
+                subject,
+                response.code(),
+                watch.elapsed().toMillis());
         var body = parseResponseBody(response.body());
         if (response.isSuccessful() && body instanceof ObjectNode fields) {
             return fields;
