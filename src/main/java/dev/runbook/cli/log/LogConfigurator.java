@@ -25,24 +25,19 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
      * The only loggers that are on. Others print secrets, such as HTTP/2 frames in Netty, signed headers in the AWS SDK
      * and kubeconfig files in fabric8. Read every message of a logger in its source code before you add the logger.
      */
-    private static final Map<String, Level> LEVELS = Map.of(
-            OWN_LOGGER,
-            Level.DEBUG,
-            "net.schmizz.sshj.transport.TransportImpl",
-            Level.INFO,
-            "net.schmizz.sshj.transport.KeyExchanger",
-            Level.DEBUG,
-            "net.schmizz.sshj.userauth.UserAuthImpl",
-            Level.DEBUG,
-            "io.grpc",
-            Level.INFO,
-            "io.netty",
-            Level.WARN,
+    private static final Map<String, Level> LEVELS = Map.ofEntries(
+            Map.entry(OWN_LOGGER, Level.DEBUG),
+            // Our subclasses of sshj's classes would log commands and packets under their own names.
+            Map.entry("dev.runbook.transport.ssh", Level.OFF),
+            Map.entry("dev.runbook.transport.ssh.SshConnector", Level.DEBUG),
+            Map.entry("net.schmizz.sshj.transport.TransportImpl", Level.INFO),
+            Map.entry("net.schmizz.sshj.transport.KeyExchanger", Level.DEBUG),
+            Map.entry("net.schmizz.sshj.userauth.UserAuthImpl", Level.DEBUG),
+            Map.entry("io.grpc", Level.INFO),
+            Map.entry("io.netty", Level.WARN),
             // This logger prints the names of headers and query parameters, but not their values.
-            "software.amazon.awssdk.request",
-            Level.DEBUG,
-            "io.fabric8.kubernetes.client.http.StandardHttpClient",
-            Level.DEBUG);
+            Map.entry("software.amazon.awssdk.request", Level.DEBUG),
+            Map.entry("io.fabric8.kubernetes.client.http.StandardHttpClient", Level.DEBUG));
 
     @Override
     public ExecutionStatus configure(LoggerContext loggers) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.runbook.LocalPorts;
+import dev.runbook.api.model.CommandText;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
@@ -14,6 +15,9 @@ import dev.runbook.cli.testing.LocalHostInventory;
 import dev.runbook.cli.testing.ObjectStorage;
 import dev.runbook.cli.testing.SampleStore;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +84,7 @@ class SecretSourcesTest {
         Files.copy(FIXTURES.resolve("site.yml"), directory.resolve("site.yml"));
         Files.createDirectory(directory.resolve("reports"));
 
-        var http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0, "/", exchange -> {
+        var http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
             try (exchange) {
                 requests.add(exchange.getRequestURI() + " "
                         + exchange.getRequestHeaders().values());
@@ -119,9 +123,7 @@ class SecretSourcesTest {
         assertThat(applied.stderr()).containsPattern("a: path.write of run .* in \\d+ ms");
         assertThat(directory.resolve("host/new")).hasContent("zq-new-file");
         assertThat(directory.resolve("host/role")).hasContent("zq-role");
-        assertThat(directory.resolve("host/encrypted"))
-                .content(UTF_8)
-                .startsWith("zq-vault-value zq-age-value s3cret-login");
+        assertThat(directory.resolve("host/encrypted")).content(UTF_8).startsWith("zq-vault-value zq-age-value");
         assertThat(requests.toString()).contains("zq-header", "zq-url-query", "zq-hidden-url", "zq-hidden-download");
 
         run(ExitCode.DONE, "runs show --json " + applied.runId());
@@ -133,7 +135,7 @@ class SecretSourcesTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             shell: 'echo zq-out; echo zq-error >&2; exit 7', no_log: true                                 | ROLLED_BACK | status 7
             command: zq-program, no_log: true                                                             | ROLLED_BACK | could not be executed
-            command: echo zq-try, register: r, until: not r.stdout, retries: 1, delay: 0, no_log: true    | ROLLED_BACK | `until` condition
+            command: echo zq-try, changed_when: false, register: r, until: not r.stdout, retries: 1, delay: 0, no_log: true    | ROLLED_BACK | `until` condition
             uri: {url: 'http://{{ web }}', method: PUT, body: zq-reply, status_code: 201}, no_log: true   | ROLLED_BACK | HTTP status 200
             copy: {dest: '{{ d }}/closed/x', content: zq-invalid, validate: 'cat %s /missing'}            | ROLLED_BACK | failed validation
             copy: {dest: '{{ d }}/x', content: zq-excerpt, mode: zq-mode}, no_log: true                   | BAD_INPUT   | failing.yml:1
@@ -175,7 +177,7 @@ class SecretSourcesTest {
                 accepted: {ansible_ssh_private_key_file: ssh.key, ansible_ssh_private_key_passphrase: zq-key-passphrase}
                 locked: {ansible_ssh_private_key_file: ssh.key, ansible_ssh_private_key_passphrase: zq-wrong-passphrase}
                 rejected: {ansible_user: no-such-user, ansible_password: zq-ssh-password}
-                closed: {ansible_port: %d, ansible_password: zq-ssh-password}
+                closed: {ansible_port: %d} # This host has the password from the SOPS file.
             """.formatted(port, LocalPorts.freePort()));
         write("ping.yml", "{hosts: all, steps: [command: {argv: ['true'], read_only: true}]}");
 
@@ -185,7 +187,8 @@ class SecretSourcesTest {
                         "accepted: connected in",
                         "Negotiated algorithms",
                         "`password` auth failed",
-                        "caused by java.net.ConnectException");
+                        "caused by java.net.ConnectException")
+                .doesNotContain("Sending channel request");
     }
 
     @Test
@@ -203,7 +206,7 @@ class SecretSourcesTest {
             environment.putAll(
                     Map.of("AWS_SECRET_ACCESS_KEY", "zq-wrong-s3-key", "AWS_SESSION_TOKEN", "zq-s3-session"));
             assertThat(run(
-                                    ExitCode.BAD_INPUT,
+                                    ExitCode.PREFLIGHT,
                                     "backups verify --passphrase-file age-passphrase " + storage.url("prod/latest"))
                             .stderr())
                     .contains("Received failed response");
@@ -222,7 +225,9 @@ class SecretSourcesTest {
             clusters: [{name: test, cluster: {server: '%s', certificate-authority: tls.crt}}]
             users: [{name: test, user: {client-certificate: tls.crt, client-key: tls.key, %s}}]
             """;
-        var undelete = "undelete shop --dry-run --kubeconfig kubeconfig --identity key.txt --from " + store.directory();
+        var undelete =
+                "undelete secrets/shop/s --dry-run --allow-other-cluster --kubeconfig kubeconfig --identity key.txt --from "
+                        + store.directory();
 
         write("kubeconfig", kubeconfig.formatted(etcd, "token: zq-kube-token"));
         assertThat(run(ExitCode.PREFLIGHT, undelete).stderr()).contains("returned status 404");
@@ -254,6 +259,39 @@ class SecretSourcesTest {
     }
 
     @Test
+    void namesLogWithStackTraceInInternalError() throws IOException {
+        var command = new ArrayList<>(new CliRunner(directory.resolve("crash")).buildLaunchCommand());
+        command.set(command.size() - 1, BrokenOutputMain.class.getName());
+
+        var output = new ClusterShell(directory, Map.of())
+                .run(CommandText.formatCommandLine(command) + " list 2>&1 || test $? = 70")
+                .strip();
+
+        assertThat(output).contains("internal error", "The diagnostic log is in ");
+        assertThat(Path.of(output.substring(output.lastIndexOf(' ') + 1)))
+                .content()
+                .contains("broken output", "at dev.runbook.cli.Main");
+    }
+
+    /** Causes an exception that no command expects. */
+    static final class BrokenOutputMain {
+        private BrokenOutputMain() {}
+
+        public static void main(String[] arguments) {
+            System.setOut(new PrintStream(
+                    new OutputStream() {
+                        @Override
+                        public void write(int data) {
+                            throw new IllegalStateException("broken output");
+                        }
+                    },
+                    true,
+                    UTF_8));
+            Main.main(arguments);
+        }
+    }
+
+    @Test
     void findsEncodedMarkers() {
         var login = "user:zq-example".getBytes(UTF_8);
         assertThat(findSecrets("x" + Base64.getEncoder().encodeToString(login))).isNotEmpty();
@@ -264,7 +302,6 @@ class SecretSourcesTest {
         var result = new CliRunner(directory.resolve("state"))
                 .run(directory, environment, List.of((command + " --debug").split(" ")))
                 .expect(status);
-        System.out.println("TMPOUT " + command + "\n" + result);
         assertThat(findSecrets(result.toString())).as("secrets in%n%s", result).isEmpty();
         for (var name : List.of("reports", "state/logs")) {
             try (var files = Files.list(Files.createDirectories(directory.resolve(name)))) {

@@ -405,8 +405,7 @@ final class TaskRun {
             RunCommandAction action, Outcome.Preview preview, Condition condition, boolean isDescribed) {
         var host = delegate.orElse(state.host);
         var subject = "the output of " + describeTask();
-        boolean hidesOutput = task.findInherited("no_log").isPresent()
-                && !TaskEvaluator.isLiterallyFalse(task.findInherited("no_log"));
+        boolean hidesOutput = concealment == Concealment.ALL_VALUES;
         var read = new ArrayList<Optional<CommandResult>>();
         return () -> {
             if (preview == Outcome.Preview.NEVER

@@ -30,7 +30,7 @@ final class ContentConcealer {
     private record HostFile(String host, String path) {}
 
     private final Set<HostFile> privateFiles = new HashSet<>();
-    private final Map<Action, List<String>> destinations = new IdentityHashMap<>();
+    private final IdentityHashMap<Action, List<String>> destinations = new IdentityHashMap<>();
     private final Set<String> exemptStepTypes = new HashSet<>();
 
     /** Returns the action as the plan must have it, given the predicted states of the host around it. */

@@ -125,7 +125,7 @@ public final class SshConnector {
             throw new NodeUnreachableException(
                     node + ": cannot resolve host name " + ssh.address(), "check ansible_host and DNS");
         } catch (IOException e) {
-            LOG.warn("{}: the SSH handshake failed", node, e);
+            LOG.warn("{}: the SSH connection failed", node, e);
             if (hostKeys.rejection().isPresent()) {
                 throw hostKeys.rejection().get();
             }
