@@ -18,6 +18,7 @@ import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.model.Checksum;
 import dev.runbook.formats.text.Secrets;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,9 @@ public record ActionScriptRenderer(ActionId id, Secrets secrets) {
             case TransferAction.RelayFile relay -> List.of("rb_require_run_path", normalizePath(relay.path()));
             case TransferAction.DownloadUrl download -> {
                 // The algorithm names a program, and the action may come from a journal on a host.
-                download.checksum().validate();
+                if (!download.checksum().equals(Checksum.NONE)) {
+                    download.checksum().validate();
+                }
                 yield concatArguments(
                         List.of(
                                 "rb_download_url",
