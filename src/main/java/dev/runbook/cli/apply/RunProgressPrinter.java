@@ -207,8 +207,8 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         var next = new FollowUpCommandSuggester(run, events());
         terminal.emitJson(RunJsonOutputMapper.of(next, outcome, ExitCode.DONE.number(), List.of(), lockedHosts));
         showRecap(outcome);
-        terminal.println(terminal.style().green("Done.") + " All hosts were rolled back to their original state (run "
-                + run + ").");
+        terminal.println(terminal.style().green("Done.") + " "
+                + FailureFormatter.describeRollback(outcome.remainingChanges()) + " (run " + run + ").");
         new FailureFormatter(terminal.style())
                 .renderRemainingChanges(outcome.remainingChanges())
                 .forEach(terminal::println);
@@ -321,15 +321,22 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
                 verification.activeAlarmHint().ifPresent(advice -> terminal.println("  next: " + advice));
                 yield ExitCode.DONE;
             }
-            case RunOutcome.RolledBackOutcome _ -> {
-                terminal.println(style.yellow("Rolled back.")
-                        + " All hosts were rolled back to their original state (run " + run + "). Cause:");
+            case RunOutcome.RolledBackOutcome rolledBack -> {
+                terminal.println(style.yellow("Rolled back.") + " "
+                        + FailureFormatter.describeRollback(rolledBack.remainingChanges()) + " (run " + run
+                        + "). Cause:");
                 failures.renderOutcome(outcome).forEach(terminal::println);
                 verification.retainedArtifacts().forEach(line -> terminal.println("  " + line));
                 yield ExitCode.ROLLED_BACK;
             }
             case RunOutcome.StoppedAtCheckpointOutcome stopped -> {
-                var kept = FailureFormatter.describeChangesNotRolledBack(stopped.checkpoint(), stopped.changedHosts());
+                var kept = FailureFormatter.describeChangesNotRolledBack(stopped);
+                if (stopped.atCommand()) {
+                    terminal.println(
+                            style.red("Partly applied.") + " Run " + run + " has ended, and " + kept + ". Cause:");
+                    failures.renderOutcome(outcome).forEach(terminal::println);
+                    yield ExitCode.STUCK;
+                }
                 if (!stopped.paused()) {
                     terminal.println(style.yellow("Partly applied.") + " Run " + run + " has ended, and " + kept + ".");
                     failures.renderRemainingChanges(stopped.remainingChanges()).forEach(terminal::println);

@@ -19,7 +19,8 @@ import picocli.CommandLine.Mixin;
         description = {
             "Rolls back a run that has not passed its commit step.",
             "Uses the journal to return every host to its state before the run, or to the last checkpoint if the run"
-                    + " has reached one. To undo a committed run, use `runbook revert`."
+                    + " has reached one. Stops at a command that has changed something and has no undo."
+                    + " To undo a committed run, use `runbook revert`."
         })
 public final class RollbackCommand extends AbstractRunRecoveryCommand {
     @Mixin

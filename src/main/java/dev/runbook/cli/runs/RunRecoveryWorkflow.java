@@ -14,6 +14,7 @@ import dev.runbook.runner.RunResult;
 import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.execute.ChangedHostFinder;
 import dev.runbook.runtime.execute.PendingRollbackHostFinder;
+import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.transport.NodeSet;
@@ -94,14 +95,17 @@ record RunRecoveryWorkflow(
                         + " starts with this data will have no leader."));
         return confirmAndExecute(
                 run,
-                run.state()
-                        .findLastCheckpoint()
-                        .map(step -> "End run " + run.runId()
-                                + "? The steps after the last checkpoint will be rolled back, and "
-                                + FailureFormatter.describeChangesNotRolledBack(
-                                        step, ChangedHostFinder.findChangedHosts(run.state()))
-                                + ".")
-                        .orElse("Roll back run " + run.runId() + " on " + hosts + "?"),
+                run.state().canCommandStopRollback()
+                        ? "Roll back run " + run.runId() + " on " + hosts
+                                + ", as far as its commands without an undo allow?"
+                        : run.state()
+                                .findLastCheckpoint()
+                                .map(step -> "End run " + run.runId()
+                                        + "? The steps after the last checkpoint will be rolled back, and "
+                                        + FailureFormatter.describeChangesNotRolledBack(
+                                                step, ChangedHostFinder.findChangedHosts(run.state()))
+                                        + ".")
+                                .orElse("Roll back run " + run.runId() + " on " + hosts + "?"),
                 (fleet, view) -> engine.rollBack(run, fleet, decisions, view),
                 (view, result) -> view.printRollbackResult(result, successor.isPresent()));
     }
@@ -134,9 +138,19 @@ record RunRecoveryWorkflow(
     /** Also releases the run's host locks, in case the process that executed the run crashed before releasing them. */
     private ExitCode reportRunAlreadyFinished(PreviousRun run, String message) throws UsageException {
         terminal.emitJson(RunJsonOutputMapper.of(run.runId(), run.events()));
-        terminal.println(message);
+        var state = run.state();
+        boolean hasStoppedAtCommand = state.findStoppingCommand().isPresent();
+        if (hasStoppedAtCommand) {
+            var stopped = RunOutcome.StoppedAtCheckpointOutcome.of(state.cause().orElseThrow(), state, false);
+            terminal.println("Run " + run.runId() + " has already ended, and "
+                    + FailureFormatter.describeChangesNotRolledBack(stopped) + ".");
+            terminal.printLines(new FailureFormatter(terminal.style()).renderOutcomeWithRevert(stopped, run.events()));
+        } else {
+            terminal.println(message);
+        }
+        var code = hasStoppedAtCommand ? ExitCode.STUCK : ExitCode.DONE;
         return engine.releaseLocks(run, inventory, printer())
-                .map(locked -> locked.isEmpty() ? ExitCode.DONE : ExitCode.PREFLIGHT)
+                .map(locked -> locked.isEmpty() ? code : ExitCode.PREFLIGHT)
                 .orElse(ExitCode.BAD_INPUT);
     }
 

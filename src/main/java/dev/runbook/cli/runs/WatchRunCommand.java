@@ -94,6 +94,12 @@ final class WatchRunCommand implements Callable<Integer> {
                         run, RunOutcome.RolledBackOutcome.of(state.cause().get(), state), List.of(), List.of()));
             }
             case PARTLY_APPLIED -> {
+                var state = JournalFile.replayEvents(events);
+                if (state.findStoppingCommand().isPresent()) {
+                    var stopped = RunOutcome.StoppedAtCheckpointOutcome.of(
+                            state.cause().orElseThrow(), state, false);
+                    yield view.printRunResult(new RunResult(run, stopped, List.of(), List.of()));
+                }
                 terminal.println(style.yellow("Partly applied.") + " Run " + run + " has ended at a checkpoint.");
                 yield ExitCode.DONE;
             }

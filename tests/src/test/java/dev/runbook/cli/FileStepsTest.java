@@ -112,6 +112,40 @@ class FileStepsTest {
     }
 
     @Test
+    void reportsStopAtCommandWithoutUndoInEveryFormatAndRevertsEarlierFile() throws IOException {
+        var runbook = writeRunbook("""
+                - copy: {content: new, dest: HOST/kept}
+                - command: {argv: [touch, HOST/migrated], irreversible: true}
+                - command: {argv: ['false'], irreversible: true}
+                """);
+        var summary = directory.resolve("summary.md");
+        var html = directory.resolve("report.html");
+        var junit = directory.resolve("junit.xml");
+
+        var result = run("apply", runbook, "-y", "--summary=" + summary, "--html=" + html, "--junit=" + junit)
+                .expect(ExitCode.STUCK);
+        var json = run("apply", runbook, "-y", "--json").expect(ExitCode.STUCK);
+
+        assertThat(List.of(result.stdout(), Files.readString(summary), Files.readString(html), Files.readString(junit)))
+                .allSatisfy(report -> assertThat(report)
+                        .contains(
+                                "Partly applied",
+                                "stays in place",
+                                "has run, and has no undo",
+                                "partial changes remain",
+                                "runbook revert " + result.runId())
+                        .doesNotContain("original state"));
+        assertThat(json.stdout())
+                .contains("partly-applied", "has run, and has no undo")
+                .doesNotContain("runbook revert");
+        new CliRunner(directory.resolve("state"))
+                .run("revert", result.runId(), "-y")
+                .expect(ExitCode.DONE);
+        assertThat(host.resolve("kept")).doesNotExist();
+        assertThat(host.resolve("migrated")).exists();
+    }
+
+    @Test
     void rejectsSavedPlanAfterFileHasChanged() throws IOException {
         var saved = directory.resolve("saved.plan");
         run("plan", writeRunbook(STEPS), "--output", saved.toString()).expect(ExitCode.DONE);

@@ -29,6 +29,12 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
     /** Ansible sets no limit, but a run must not wait forever. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
 
+    /** The task variable with the undo of a command. Ansible ignores it like any other unused variable. */
+    private static final String UNDO = "runbook_undo";
+
+    /** The value of {@link #UNDO} that runs the command again after the rollback has restored the files. */
+    private static final String REPEAT = "repeat";
+
     private static final String RESULT = Outcome.Command.RESULT;
     private static final String JSON = "(" + RESULT + ".stdout | from_json)";
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)|\\$\\{(\\w+)}|^~(?=/|$)|[^$]+|\\$");
@@ -155,7 +161,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         var line = words.isPresent() ? "" : arguments.takeText("cmd");
         var shell = arguments.takeText("executable", "/bin/sh");
         var argv = usesShell ? List.of(shell, "-c", line) : words.orElseGet(() -> CommandText.splitCommandLine(line));
-        boolean declaresNoChange = TaskEvaluator.isLiterallyFalse(scope.task.find("changed_when"));
+
         if (!usesShell && arguments.takeFlag("expand_argument_vars", true)) {
             argv = expandVariables(argv);
         }
@@ -164,6 +170,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             argv = prepend(List.of("sh", "-c", "printf %s \"$0\" | \"$@\"", input), argv);
         }
         var environment = TaskEvaluator.readEnvironment(scope);
+        List<String> launcher = List.of();
         if (!environment.isEmpty() && new TaskUser(scope).findOtherUser().isPresent()) {
             // Variables such as LD_PRELOAD must not reach the programs that still run as root, so the variables
             // get other names until the switch. An argument would show a secret in the process list.
@@ -171,11 +178,12 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             for (var name : new TreeSet<>(environment.keySet())) {
                 script.append("export %1$s=\"$RUNBOOK_ENV_%1$s\"; unset RUNBOOK_ENV_%1$s; ".formatted(name));
             }
-            argv = prepend(List.of("/bin/sh", "-c", script + "exec \"$@\"", "sh"), argv);
+            launcher = List.of("/bin/sh", "-c", script + "exec \"$@\"", "sh");
             environment = environment.entrySet().stream()
                     .collect(Collectors.toMap(entry -> "RUNBOOK_ENV_" + entry.getKey(), Map.Entry::getValue));
         }
-        argv = switchUser(argv);
+        launcher = switchUser(launcher);
+        argv = prepend(launcher, argv);
         var directory = Optional.of(requireExpanded(arguments.takeText("chdir", "")))
                 .filter(text -> !text.isEmpty())
                 .or(() -> Optional.of(scope.play.directory.toString()).filter(_ -> new TaskUser(scope).isLocal()));
@@ -188,10 +196,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 argv,
                 directory,
                 TaskEvaluator.findTimeout(scope).orElse(DEFAULT_TIMEOUT),
-                // Authors also write `changed_when: false` on commands that do change something.
-                declaresNoChange
-                        ? new CommandSideEffect.ReversibleSideEffect(RunCommandAction.NO_UNDO_COMMAND)
-                        : new CommandSideEffect.PermanentSideEffect(),
+                readSideEffect(argv, prepend(launcher, List.of(usesShell ? shell : "/bin/sh", "-c"))),
                 Optional.empty(),
                 Optional.of(CommandOptions.of(environment, List.of(0))));
         var fields = new HashMap<>(
@@ -217,6 +222,26 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 .map(paths ->
                         createReadAction("check whether " + paths + " exists", directory, "creates", creates, removes));
         return new Outcome.Command(action, Outcome.Preview.declaredBy(scope), true, fields, Map.of(), skipCheck);
+    }
+
+    /**
+     * Reads the undo from the task's own variables. An inherited variable would give many commands the same undo.
+     *
+     * @param shell the words that run a line of shell with the user and the environment of the task
+     */
+    private CommandSideEffect readSideEffect(List<String> argv, List<String> shell) {
+        var written = scope.task.find("vars").flatMap(variables -> Task.find(Task.asMapping(variables, "vars"), UNDO));
+        var value = written.flatMap(scope::evaluateNow);
+        if (value.isEmpty()) {
+            return new CommandSideEffect.PermanentSideEffect();
+        }
+        if (!(value.get() instanceof String line) || line.isBlank()) {
+            throw Refusals.invalid(
+                    written.orElseThrow(),
+                    UNDO + " must be `" + REPEAT + "`, or a line of shell that contains no secret");
+        }
+        return new CommandSideEffect.ReversibleSideEffect(
+                line.strip().equals(REPEAT) ? argv : prepend(shell, List.of(line)));
     }
 
     /** The command module expands environment variables and a leading tilde, and leaves an unknown variable as it is. */

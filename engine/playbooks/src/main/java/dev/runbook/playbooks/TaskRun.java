@@ -341,6 +341,13 @@ final class TaskRun {
         if (hasUntil) {
             action = addRetries(action, id, result, condition, locals);
         }
+        if (action.effect() instanceof RunCommandAction.CommandSideEffect.PermanentSideEffect) {
+            action = action.withSideEffect(new RunCommandAction.CommandSideEffect.PermanentSideEffect(
+                    toRollbackCondition(result.getOrDefault("changed", true)),
+                    judgesResult && !toleratesFailure
+                            ? toRollbackCondition(result.getOrDefault("failed", false))
+                            : Optional.empty()));
+        }
         boolean isEager = register.isPresent() || !command.facts().isEmpty();
         expansion.writer.insertAt(position);
         writeCommand(action, id, condition, hasUntil && toleratesFailure, isEager ? tryGet(sample) : Optional.empty());
@@ -354,6 +361,17 @@ final class TaskRun {
         }
         results.put(condition, result);
         return branches.combine(results);
+    }
+
+    /** Translates a flag of a command's result, or returns empty if a rollback could not compute it from stored output. */
+    private Optional<RunTimeExpression> toRollbackCondition(Object flag) {
+        if (flag.equals(false)) {
+            return Optional.of(RunTimeExpression.FALSE);
+        }
+        var text = DeferredValues.format(flag);
+        return text.contains(".changed")
+                ? Optional.empty()
+                : Optional.of(branches.toRunTimeExpression("true if " + text + " else false", ""));
     }
 
     private RunCommandAction addRetries(

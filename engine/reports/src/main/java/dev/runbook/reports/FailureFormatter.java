@@ -37,18 +37,37 @@ public record FailureFormatter(OutputStyle style) {
     public static String describeOutcome(RunOutcome outcome, List<RunEvent> events) {
         return switch (outcome) {
             case RunOutcome.SuccessOutcome _ -> "Succeeded";
-            case RunOutcome.RolledBackOutcome _ -> "Rolled back: all hosts are in their original state";
+            case RunOutcome.RolledBackOutcome rolledBack ->
+                rolledBack.remainingChanges().isEmpty()
+                        ? "Rolled back: all hosts are in their original state"
+                        : "Rolled back: every step with an undo was undone";
             case RunOutcome.InterruptedOutcome interrupted ->
                 "Interrupted: " + FollowUpCommandSuggester.describeInterruptedRun(interrupted, events);
             case RunOutcome.LockLostOutcome _ -> "Taken over: another controller now owns the run";
             case RunOutcome.StoppedAtCheckpointOutcome stopped ->
-                (stopped.paused() ? "Paused" : "Partly applied") + ": "
-                        + describeChangesNotRolledBack(stopped.checkpoint(), stopped.changedHosts());
+                (stopped.paused() ? "Paused" : "Partly applied") + ": " + describeChangesNotRolledBack(stopped);
             case RunOutcome.ManualInterventionOutcome _ -> "Manual intervention required";
             case RunOutcome.DecisionRequiredOutcome _ ->
                 "Decision required: check on the hosts whether the commands with an unknown result were executed";
             case RunOutcome.NotStartedOutcome _ -> "Not started: no host was changed";
         };
+    }
+
+    /** Describes a complete rollback in a sentence without a final period. */
+    public static String describeRollback(List<String> remainingChanges) {
+        return remainingChanges.isEmpty()
+                ? "All hosts were rolled back to their original state"
+                : "Every step with an undo was undone";
+    }
+
+    /** Describes where a rollback has stopped, and which hosts keep changes. */
+    public static String describeChangesNotRolledBack(RunOutcome.StoppedAtCheckpointOutcome stopped) {
+        if (!stopped.atCommand()) {
+            return describeChangesNotRolledBack(stopped.checkpoint(), stopped.changedHosts());
+        }
+        return "the changes up to step " + (stopped.checkpoint() + 1) + " remain"
+                + (stopped.changedHosts().isEmpty() ? "" : " on " + String.join(", ", stopped.changedHosts()))
+                + ", because the command of that step has no undo";
     }
 
     /** Describes which hosts keep the changes that a run made before a checkpoint. */
@@ -78,6 +97,15 @@ public record FailureFormatter(OutputStyle style) {
                         .toList();
             case RunOutcome.NotStartedOutcome(var reasons) -> renderFailedActions(reasons);
         };
+    }
+
+    /** Renders an outcome for a report. If a rollback has stopped at a command, adds how to take back the earlier steps. */
+    public List<String> renderOutcomeWithRevert(RunOutcome outcome, List<RunEvent> events) {
+        var lines = new ArrayList<>(renderOutcome(outcome));
+        RunHistory.findFirst(events, RunEvent.RunBegan.class)
+                .flatMap(began -> new FollowUpCommandSuggester(began.run(), events).suggestRevertOfKeptSteps())
+                .ifPresent(revert -> lines.add("next: " + revert.command() + "   " + revert.purpose()));
+        return lines;
     }
 
     /** Converts an action description such as "stop nginx" to an error message such as "could not stop nginx". */

@@ -2,6 +2,7 @@ package dev.runbook.reports;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.runtime.execute.RevertScheduler;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.journal.RunEvent;
@@ -84,6 +85,7 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
                 }
             }
             case RunOutcome.StoppedAtCheckpointOutcome stopped -> {
+                suggestRevertOfKeptSteps().ifPresent(steps::add);
                 if (stopped.paused()) {
                     steps.add(new FollowUp("fix the cause, then", resume, "to retry from the checkpoint"));
                     steps.addAll(suggestRollback());
@@ -120,6 +122,21 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
         return run.endsWith("-sim") ? List.of() : steps;
     }
 
+    /** Suggests a revert if the run has ended at a command without an undo, and earlier steps can be taken back. */
+    public Optional<FollowUp> suggestRevertOfKeptSteps() {
+        var state = JournalFile.replayEvents(events);
+        if (run.endsWith("-sim")
+                || state.phase() != RunState.RunPhase.ENDED
+                || state.findStoppingCommand().isEmpty()
+                || RevertScheduler.findObstacle(run, state).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(new FollowUp(
+                "",
+                SuggestedCommand.of("revert", run),
+                "to take back the earlier steps, but not the commands without an undo"));
+    }
+
     /** Returns a one-line description of an interrupted run, for use in summaries. */
     public static String describeInterruptedRun(RunOutcome.InterruptedOutcome interrupted, List<RunEvent> events) {
         return new FollowUpCommandSuggester("", events).isRunCommitted()
@@ -140,8 +157,11 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
 
     /** Describes the effect of {@code runbook rollback} on a run, such as "to roll back all hosts". */
     public String describeEffectOfRollbackCommand() {
-        return JournalFile.replayEvents(events)
-                .findLastCheckpoint()
+        var state = JournalFile.replayEvents(events);
+        if (state.canCommandStopRollback()) {
+            return "to roll back as far as the commands without an undo allow";
+        }
+        return state.findLastCheckpoint()
                 .map(step -> "to end the run at the checkpoint at step " + (step + 1))
                 .orElse("to roll back all hosts");
     }

@@ -3,6 +3,7 @@ package dev.runbook.reports;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.formats.text.OutputStyle;
+import dev.runbook.runtime.journal.RollbackScope;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.text.PlanFormatter;
 import java.time.Duration;
@@ -107,12 +108,23 @@ public final class RunProgressFormatter {
                 renderUndoResult(ended).map(List::of).orElseGet(() -> renderNote(ended.host(), ended.result()));
             case RunEvent.RollbackBegan began -> {
                 var lines = new ArrayList<String>(new FailureFormatter(style).renderStopCause(began.cause()));
-                lines.add(style.yellow(checkpoint
-                        .map(step -> "Rolling back to the checkpoint at step " + (step + 1) + ".")
-                        .orElse("Rolling back all hosts to their original state.")));
+                lines.add(style.yellow(describeRollback(began.scope())));
                 yield lines;
             }
         };
+    }
+
+    private String describeRollback(Optional<RollbackScope> scope) {
+        var stop = scope.flatMap(RollbackScope::stopStep);
+        if (stop.isPresent()) {
+            return "Rolling back only the steps after step " + (stop.get() + 1) + ", whose command has no undo.";
+        }
+        if (checkpoint.isPresent()) {
+            return "Rolling back to the checkpoint at step " + (checkpoint.get() + 1) + ".";
+        }
+        return scope.isPresent()
+                ? "Rolling back every step that has an undo."
+                : "Rolling back all hosts to their original state.";
     }
 
     private List<String> renderStepStart(RunEvent.StepIntended intended) {

@@ -28,7 +28,7 @@ public record SimulationResultFormatter(OutputStyle style) {
                 results.failed().isEmpty()
                         ? style.green(results.formatSummary())
                                 + ": in every scenario, the run is applied completely, rolled back, or ended at a"
-                                + " checkpoint."
+                                + " checkpoint or at a command without an undo."
                         : style.red(results.formatSummary()) + ".");
         return lines;
     }

@@ -275,8 +275,10 @@ public final class PreviousRun {
     }
 
     boolean hasRecoveryStrategy(Catalog catalog) {
-        return catalog.extensions(RecoveryStrategy.class).stream()
-                .anyMatch(strategy -> strategy.isResponsibleFor(this));
+        // A strategy reverts only a committed run.
+        return state().findStoppingCommand().isEmpty()
+                && catalog.extensions(RecoveryStrategy.class).stream()
+                        .anyMatch(strategy -> strategy.isResponsibleFor(this));
     }
 
     public boolean isCommitted() {

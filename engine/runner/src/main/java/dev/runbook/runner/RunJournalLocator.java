@@ -374,9 +374,11 @@ final class RunJournalLocator {
                             && !step.commits()
                             && !state.steps().containsKey(step.index()))
                     .forEach(step -> events.add(step.toWriteAheadEvent(clock.instant())));
+            var afterRollback = state.findLastKeptStep().isPresent()
+                    ? RunEvent.ExitState.PARTLY_APPLIED
+                    : RunEvent.ExitState.ROLLED_BACK;
             events.add(new RunEvent.RunEnded(
-                    clock.instant(),
-                    state.cause().isPresent() ? RunEvent.ExitState.ROLLED_BACK : RunEvent.ExitState.SUCCEEDED));
+                    clock.instant(), state.cause().isPresent() ? afterRollback : RunEvent.ExitState.SUCCEEDED));
         }
         return new RunOwnershipTransfer.TakeoverResult.SuccessfulTakeover(events, taken.claim(), taken.unreachable());
     }

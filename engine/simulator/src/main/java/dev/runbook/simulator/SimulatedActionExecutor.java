@@ -132,7 +132,8 @@ final class SimulatedActionExecutor {
             case FileAction.RemoveUploadedFile remove -> removeUploadedFile(remove.path());
             case FileAction.MovePath move -> movePath(move);
             case PathAction change -> paths.apply(change, partial);
-            case FileAction.RestorePath _ -> paths.restore();
+            case FileAction.RestorePath restore ->
+                paths.restore(restore.keepsUsedDirectory().orElse(false));
             case FileAction.ArchiveRetainedPaths _ -> paths.archive();
             case FileAction.SetFileAttributes set -> tree.setAttributes(set.path(), set.attributes());
             case FileAction.ExtractDirectory extract -> extractDirectory(extract);

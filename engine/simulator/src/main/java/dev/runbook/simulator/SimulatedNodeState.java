@@ -24,6 +24,15 @@ public record SimulatedNodeState(
                 node.models.stream().map(HostModel::captureState).toList());
     }
 
+    /** Returns a copy without the given absolute paths, their contents and their ancestors. */
+    public SimulatedNodeState withoutPaths(List<String> omitted) {
+        var rest = new TreeMap<>(paths);
+        for (var other : omitted) {
+            rest.keySet().removeIf(path -> (other + "/").startsWith(path + "/") || path.startsWith(other + "/"));
+        }
+        return new SimulatedNodeState(rest, units, state, models);
+    }
+
     /**
      * Returns a copy of this host state without inode numbers, because they can differ after another process has taken
      * over the run.

@@ -64,7 +64,7 @@ final class SimulatedPathActions {
         }
         var result = findUnexpectedContent(action).orElseGet(() -> change(action));
         if (!result.succeeded()) {
-            var _ = restore();
+            var _ = restore(false);
         }
         return result;
     }
@@ -104,7 +104,7 @@ final class SimulatedPathActions {
         };
     }
 
-    ActionResult restore() {
+    ActionResult restore(boolean keepsUsedDirectory) {
         var changes = records.remove(toRetainedPath());
         if (changes == null) {
             return createUnchangedResult();
@@ -113,7 +113,7 @@ final class SimulatedPathActions {
             if (change.attributes().isPresent()) {
                 // As on a real host, nothing is left to undo if another program has removed the path.
                 var _ = tree.setAttributes(change.path(), change.attributes().get());
-            } else {
+            } else if (!keepsUsedDirectory || !isUsedNewDirectory(change)) {
                 var _ = tree.removeAll(List.of(change.retained() + ".displaced"));
                 tree.renamePath(change.path(), change.retained() + ".displaced");
                 tree.renamePath(change.retained(), change.path());
@@ -121,6 +121,14 @@ final class SimulatedPathActions {
             }
         }
         return createSuccessResult();
+    }
+
+    private boolean isUsedNewDirectory(ChangeRecord change) {
+        return !tree.exists(change.retained())
+                && tree.findEntryAt(change.path())
+                        .filter(SimulatedFileSystem.FileEntry::isDirectory)
+                        .isPresent()
+                && !tree.listNames(change.path()).isEmpty();
     }
 
     ActionResult archive() {

@@ -38,8 +38,8 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             @Doc("Whether the command is read-only and therefore needs no undo command.") @Default("false")
             boolean readOnly,
 
-            @Doc("Whether the command cannot be undone. If so, a failure between this step and the commit step"
-                    + " requires manual intervention.")
+            @Doc("Whether the command cannot be undone. If so, a rollback stops at this step once the command has"
+                    + " succeeded, and the run ends as partly applied.")
             @Default("false")
             boolean irreversible,
 

@@ -125,6 +125,23 @@ abstract class LocalShellsTestBase {
         return plan;
     }
 
+    PlanResult planRevert(String run, Optional<String> limit) throws UsageException {
+        var all = createRequest();
+        var request =
+                new RunbookLoadRequest(all.runbook(), all.inventories(), List.of(), limit, Set.of(), all.environment());
+        return engine.planRevertFromRecords(engine.findRun(run), request, problems::addAll);
+    }
+
+    String revert(String run, Optional<String> limit) throws Exception {
+        var planned = planRevert(run, limit);
+        assertThat(planned).isInstanceOf(PlanResult.PreparedPlan.class);
+        try (var plan = (PlanResult.PreparedPlan) planned) {
+            var result = engine.apply(plan, listener);
+            assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+            return result.run();
+        }
+    }
+
     RunbookLoadRequest createRequest() {
         return new RunbookLoadRequest(
                 directory.resolve("runbook.yml"),

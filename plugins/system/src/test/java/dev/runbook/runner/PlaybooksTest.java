@@ -348,7 +348,7 @@ class PlaybooksTest extends LocalShellsTestBase {
     @Test
     void failsDuringTheRunIfOnlySomeResultsDefineVariable() throws Exception {
         var playbook = PLAY + """
-                    - {shell: sh -c 'echo VERSION', register: version}
+                    - {shell: sh -c 'echo VERSION', register: version, changed_when: false}
                     - {set_fact: {syntax: new}, when: version.stdout == '2'}
                     - copy: {content: '{{ syntax }}', dest: DIR/x}
                 """;

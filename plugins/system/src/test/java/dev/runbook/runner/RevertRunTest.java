@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -283,22 +282,5 @@ class RevertRunTest extends LocalShellsTestBase {
         var text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(text).isZero();
         return text;
-    }
-
-    private PlanResult planRevert(String run, Optional<String> limit) throws UsageException {
-        var all = createRequest();
-        var request =
-                new RunbookLoadRequest(all.runbook(), all.inventories(), List.of(), limit, Set.of(), all.environment());
-        return engine.planRevertFromRecords(engine.findRun(run), request, problems::addAll);
-    }
-
-    private String revert(String run, Optional<String> limit) throws Exception {
-        var planned = planRevert(run, limit);
-        assertThat(planned).isInstanceOf(PlanResult.PreparedPlan.class);
-        try (var plan = (PlanResult.PreparedPlan) planned) {
-            var result = engine.apply(plan, listener);
-            assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
-            return result.run();
-        }
     }
 }

@@ -48,6 +48,11 @@ public sealed interface Action
                 : RollbackStrategy.NONE;
     }
 
+    /** Returns whether a rollback may have to stop after this action. See {@link Effect.HasNoUndo}. */
+    default boolean canStopRollback() {
+        return streamEffects(Effect.HasNoUndo.class).anyMatch(Effect.HasNoUndo::canStopRollback);
+    }
+
     /** Returns whether only root can perform the action, whatever the permissions of the files on the host are. */
     default boolean requiresRoot() {
         return false;

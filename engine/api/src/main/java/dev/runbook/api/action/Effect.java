@@ -1,6 +1,7 @@
 package dev.runbook.api.action;
 
 import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.RunTimeExpression;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -96,6 +97,20 @@ public sealed interface Effect {
      * @param sourceHost the host whose current file is read, or empty for a file of the controller
      */
     record ReceivesFile(String path, Optional<String> sourceHost) implements Effect {}
+
+    /**
+     * Runs an author's command that has no undo. If the command succeeds and changes something, or if its outcome is unknown, a rollback stops after its step on all hosts.
+     *
+     * @param changedWhen the author's condition for a change. Without a condition, every execution is a change.
+     * @param failedWhen the condition under which a later step fails the run because of the command's result
+     */
+    record HasNoUndo(Optional<RunTimeExpression> changedWhen, Optional<RunTimeExpression> failedWhen)
+            implements Effect {
+        /** Returns false if the author has declared that the command never changes anything. */
+        public boolean canStopRollback() {
+            return changedWhen.flatMap(RunTimeExpression::plannedValue).orElse(true);
+        }
+    }
 
     /**
      * Runs a program whose changes the engine cannot see, and that therefore counts as a change whenever it runs.

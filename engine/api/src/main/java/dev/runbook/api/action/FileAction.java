@@ -139,9 +139,14 @@ public sealed interface FileAction extends Action
      * path is retained in the run's directory.
      *
      * @param path the path that the action names, for display
+     * @param keepsUsedDirectory whether a new directory stays in place if it has entries that no action recorded. By default, such a directory is retained like other data.
      */
     @StoredName("path.restore")
-    record RestorePath(String path) implements FileAction {
+    record RestorePath(String path, Optional<Boolean> keepsUsedDirectory) implements FileAction {
+        public RestorePath(String path) {
+            this(path, Optional.empty());
+        }
+
         @Override
         public List<Effect> effects() {
             return List.of(new Effect.ChangesPath(path));

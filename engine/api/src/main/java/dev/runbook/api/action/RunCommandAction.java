@@ -2,9 +2,11 @@ package dev.runbook.api.action;
 
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -63,9 +65,14 @@ public record RunCommandAction(
         @StoredName("effect.irreversible")
         record IrreversibleSideEffect() implements CommandSideEffect {}
 
-        /** The command has no undo, and a rollback goes on without it. The commands of a playbook have this effect. */
+        /** The effect of a playbook's command without an undo. {@link Effect.HasNoUndo} describes the conditions. */
         @StoredName("effect.permanent")
-        record PermanentSideEffect() implements CommandSideEffect {}
+        record PermanentSideEffect(Optional<RunTimeExpression> changedWhen, Optional<RunTimeExpression> failedWhen)
+                implements CommandSideEffect {
+            public PermanentSideEffect() {
+                this(Optional.empty(), Optional.empty());
+            }
+        }
     }
 
     @Override
@@ -76,11 +83,18 @@ public record RunCommandAction(
                 isConcealed()
                         || (description.isPresent()
                                 && options.flatMap(CommandOptions::request).isEmpty()));
-        return options.flatMap(CommandOptions::retry)
-                        .flatMap(CommandOptions.RetryPolicy::until)
-                        .isPresent()
-                ? List.of(run, new Effect.ReadsCommandResults())
-                : List.of(run);
+        var effects = new ArrayList<Effect>(List.of(run));
+        if (options.flatMap(CommandOptions::retry)
+                .flatMap(CommandOptions.RetryPolicy::until)
+                .isPresent()) {
+            effects.add(new Effect.ReadsCommandResults());
+        }
+        if (effect instanceof CommandSideEffect.PermanentSideEffect(var changedWhen, var failedWhen)) {
+            effects.add(new Effect.HasNoUndo(changedWhen, failedWhen));
+        } else if (effect instanceof CommandSideEffect.IrreversibleSideEffect && options.isPresent()) {
+            effects.add(new Effect.HasNoUndo(Optional.empty(), Optional.empty()));
+        }
+        return List.copyOf(effects);
     }
 
     @Override
@@ -104,6 +118,8 @@ public record RunCommandAction(
                         undo.equals(NO_UNDO_COMMAND)
                                 ? "  (has no undo command)"
                                 : "  (undone by `" + CommandText.formatCommandLine(undo) + "`)";
+                    case CommandSideEffect.PermanentSideEffect _
+                    when !canStopRollback() -> "  (declared to change nothing)";
                     case CommandSideEffect.IrreversibleSideEffect _, CommandSideEffect.PermanentSideEffect _ ->
                         "  (cannot be undone)";
                 });
@@ -161,10 +177,11 @@ public record RunCommandAction(
                         new CommandSideEffect.IrreversibleSideEffect(),
                         Optional.empty(),
                         options.map(CommandOptions::toUndoOptions)));
-            case CommandSideEffect.PermanentSideEffect() ->
-                new RollbackStrategy.PermanentChange("a task has no undo, so its changes remain: " + describe());
-            case CommandSideEffect.IrreversibleSideEffect() ->
-                new RollbackStrategy.UnsupportedRollback("the runbook declares the command irreversible");
+            case CommandSideEffect.PermanentSideEffect _, CommandSideEffect.IrreversibleSideEffect _ ->
+                hasEffect(Effect.HasNoUndo.class)
+                        ? new RollbackStrategy.PermanentChange(
+                                "a command has no undo, so its changes remain: " + describe())
+                        : new RollbackStrategy.UnsupportedRollback("the command is irreversible");
         };
     }
 
@@ -178,6 +195,10 @@ public record RunCommandAction(
     /** Returns whether the command may run again after an attempt that failed or has an unknown outcome. */
     public boolean isRepeatable() {
         return !changesHostState() || options.filter(CommandOptions::repeatable).isPresent();
+    }
+
+    public RunCommandAction withSideEffect(CommandSideEffect other) {
+        return new RunCommandAction(argv, workingDirectory, deadline, other, description, options);
     }
 
     public RunCommandAction withOptions(CommandOptions other) {

@@ -22,6 +22,9 @@ public record RunTimeExpression(
         Map<String, ResultField> results,
         Optional<Boolean> plannedValue,
         Optional<String> original) {
+    /** The condition that never holds. */
+    public static final RunTimeExpression FALSE = new RunTimeExpression("false", "{}", Map.of(), Optional.of(false));
+
     /**
      * A field of a command's result.
      *

@@ -41,8 +41,8 @@ final class GeneralLintRules implements LintRuleSet {
             Severity.ERROR,
             RuleScope.RUNBOOK,
             "an irreversible step runs before the last verification step",
-            "When a check fails, the run is rolled back. An irreversible step cannot be undone, so the run becomes"
-                    + " stuck with hosts in an intermediate state. Run irreversible steps after the commit, or after"
+            "When a check fails, the run is rolled back. An irreversible step cannot be undone, so the rollback"
+                    + " stops with hosts in an intermediate state. Run irreversible steps after the commit, or after"
                     + " the last check if the runbook has no commit. Alternatively, define an undo for the command.");
     static final RunbookLintRule NO_HOSTS_SELECTED = new RunbookLintRule(
             "RB205",

@@ -1,5 +1,6 @@
 package dev.runbook.reports.html;
 
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.reports.DowntimeForecast;
 import dev.runbook.reports.RunHistory;
@@ -82,9 +83,16 @@ public final class PlanReportPage {
                     List.of());
         }
         var commit = plan.steps().stream().filter(PlannedStep::commits).findFirst();
-        var safety = commit.map(step -> "If a failure occurs before step " + (step.index() + 1) + " (" + step.name()
-                        + "), all hosts are rolled back to their original state.")
-                .orElse("If any step fails, all hosts are rolled back to their original state.");
+        boolean lacksUndo = plan.steps().stream()
+                .takeWhile(step -> !step.commits())
+                .flatMap(PlannedStep::streamForwardActions)
+                .anyMatch(action -> action.hasEffect(Effect.HasNoUndo.class));
+        var safety =
+                commit.map(step -> "If a failure occurs before step " + (step.index() + 1) + " (" + step.name() + ")")
+                                .orElse("If any step fails")
+                        + (lacksUndo
+                                ? ", the hosts are rolled back as far as the commands without an undo allow."
+                                : ", all hosts are rolled back to their original state.");
         return new ReportSummary(
                 ReportSummary.Severity.NEUTRAL,
                 "Changes to approve",

@@ -4,7 +4,6 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.reports.FailureFormatter;
 import dev.runbook.reports.FollowUpCommandSuggester;
 import dev.runbook.reports.RunHistoryFormatter;
-import dev.runbook.runtime.execute.ChangedHostFinder;
 import dev.runbook.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.JournalFile;
@@ -81,12 +80,7 @@ public record ReportSummary(
                                         new Recommendation(
                                                 "Fix the cause, then retry from the checkpoint:",
                                                 SuggestedCommand.of("resume", run))));
-                    case PARTLY_APPLIED ->
-                        new ReportSummary(
-                                Severity.WARNING,
-                                "Partly applied",
-                                describeCheckpoint(data),
-                                List.of(new Recommendation("To change the remaining hosts, apply the runbook again.")));
+                    case PARTLY_APPLIED -> summarizePartlyAppliedRun(data);
                     case INTERRUPTED ->
                         new ReportSummary(
                                 Severity.WARNING,
@@ -111,12 +105,37 @@ public record ReportSummary(
                                         SuggestedCommand.of("resume", run)))));
     }
 
+    private static ReportSummary summarizePartlyAppliedRun(RunReportData data) {
+        if (JournalFile.replayEvents(data.events()).findStoppingCommand().isEmpty()) {
+            return new ReportSummary(
+                    Severity.WARNING,
+                    "Partly applied",
+                    describeCheckpoint(data),
+                    List.of(new Recommendation("To change the remaining hosts, apply the runbook again.")));
+        }
+        var next = new ArrayList<Recommendation>();
+        next.add(new Recommendation("Fix the cause. If the commands are safe to repeat, apply the runbook again."));
+        new FollowUpCommandSuggester(data.run(), data.events())
+                .suggestRevertOfKeptSteps()
+                .ifPresent(revert -> next.add(new Recommendation("Or, " + revert.purpose() + ":", revert.command())));
+        return new ReportSummary(
+                Severity.BAD, "Partly applied", describeRollbackCause(data, "") + describeCheckpoint(data), next);
+    }
+
     private static String describeCheckpoint(RunReportData data) {
-        var state = JournalFile.replayEvents(data.events());
-        return "Later steps were rolled back, and "
-                + FailureFormatter.describeChangesNotRolledBack(
-                        state.findLastCheckpoint().orElseThrow(), ChangedHostFinder.findChangedHosts(state))
-                + ".";
+        var stopped = RunOutcome.StoppedAtCheckpointOutcome.of(
+                findCause(data), JournalFile.replayEvents(data.events()), false);
+        return "Later steps were rolled back, and " + FailureFormatter.describeChangesNotRolledBack(stopped) + "."
+                + describeRemainingChanges(stopped.remainingChanges());
+    }
+
+    /** A journal that was rebuilt from the hosts may lack the cause. */
+    private static RunEvent.StopCause findCause(RunReportData data) {
+        return data.cause().orElse(new RunEvent.StopCause.StopRequested("an earlier controller"));
+    }
+
+    private static String describeRemainingChanges(List<String> changes) {
+        return changes.isEmpty() ? "" : " Not undone: " + String.join("; ", changes) + ".";
     }
 
     /** Adds {@code runbook rollback} to the recommended commands if the run can be rolled back. */
@@ -125,12 +144,9 @@ public record ReportSummary(
         boolean denied = data.outcome().orElse(null) instanceof RunOutcome.InterruptedOutcome interrupted
                 && interrupted.rollbackBlocker().isPresent();
         if (!data.isCommitted() && !denied) {
-            boolean hasCheckpoint =
-                    JournalFile.replayEvents(data.events()).findLastCheckpoint().isPresent();
             next.add(new Recommendation(
-                    hasCheckpoint
-                            ? "Or, to undo the changes made after the last checkpoint and keep the earlier changes:"
-                            : "Or, to roll back all hosts to their original state:",
+                    "Or, " + new FollowUpCommandSuggester(data.run(), data.events()).describeEffectOfRollbackCommand()
+                            + ":",
                     SuggestedCommand.of("rollback", data.run())));
         }
         return next;
@@ -184,13 +200,16 @@ public record ReportSummary(
                     "No host was changed. The journal does not record the reason; see the command output.",
                     List.of(retry));
         }
+        var remaining = RunOutcome.RolledBackOutcome.of(findCause(data), JournalFile.replayEvents(data.events()))
+                .remainingChanges();
         boolean requested = data.cause()
                 .filter(RunEvent.StopCause.StopRequested.class::isInstance)
                 .isPresent();
         return new ReportSummary(
                 Severity.WARNING,
                 "Rolled back",
-                describeRollbackCause(data, "") + "All hosts were rolled back to their original state.",
+                describeRollbackCause(data, "") + FailureFormatter.describeRollback(remaining) + "."
+                        + describeRemainingChanges(remaining),
                 requested
                         ? List.of(new Recommendation(
                                 "No further action is required. The run was rolled back at the user's request,"

@@ -27,7 +27,8 @@ public sealed interface RunJsonOutput extends JsonOutputRecord {
                     + " Each change is described in one sentence.")
             List<String> remainingChanges,
 
-            @Doc("The hosts that keep their changes because the run stopped at a checkpoint.")
+            @Doc(
+                    "The hosts that keep their changes because the run stopped at a checkpoint or at a command without an undo.")
             List<String> changedHosts,
 
             @Doc("The checks that passed during the run, each described in one sentence.")

@@ -175,7 +175,8 @@ public record JunitSuiteBuilder(CliCommandResults findings) {
     }
 
     private TestCase buildOutcomeTestCase(RunOutcome outcome) {
-        var text = String.join("\n", new FailureFormatter(OutputStyle.PLAIN).renderOutcome(outcome));
+        var text = String.join(
+                "\n", new FailureFormatter(OutputStyle.PLAIN).renderOutcomeWithRevert(outcome, findings.events()));
         var result = outcome instanceof RunOutcome.SuccessOutcome
                 ? new TestResult.PassedResult()
                 : new TestResult.FailedResult(

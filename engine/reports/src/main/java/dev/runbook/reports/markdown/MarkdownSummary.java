@@ -94,7 +94,7 @@ public final class MarkdownSummary {
                 ? ReportExtension.streamInstalled()
                         .flatMap(extension -> extension.summarizeVerification(findings.events()).stream())
                         .toList()
-                : new FailureFormatter(OutputStyle.PLAIN).renderOutcome(outcome);
+                : new FailureFormatter(OutputStyle.PLAIN).renderOutcomeWithRevert(outcome, findings.events());
         if (!lines.isEmpty()) {
             appendLine("");
             appendCodeBlock("text", lines);

@@ -34,7 +34,10 @@ public final class ActionSequenceNumbers {
                                         + StepRollbackActions.listAllPossibleUndoActions(actions)
                                                 .size(),
                                 Integer::sum)));
-        return records.values().stream().mapToInt(Integer::intValue).max().orElse(0);
+        // Every host also gets a note before each command that can stop a rollback.
+        int notes = (int)
+                plan.steps().stream().filter(RunPlan.Step::canStopRollback).count();
+        return records.values().stream().mapToInt(Integer::intValue).max().orElse(0) + notes;
     }
 
     /**

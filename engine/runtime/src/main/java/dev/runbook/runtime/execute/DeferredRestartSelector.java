@@ -7,6 +7,7 @@ import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.RunState.ActionStatus;
 import dev.runbook.runtime.journal.StepState;
 import dev.runbook.runtime.plan.RollbackRestartScheduler;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -22,10 +23,13 @@ import java.util.stream.IntStream;
 final class DeferredRestartSelector {
     private DeferredRestartSelector() {}
 
+    private record Restart(int step, String host) {}
+
     /** Returns the steps that a rollback covers. Actions that need no undo have the status {@code NOT_STARTED}. */
     static NavigableMap<Integer, StepState> listStepsToUndo(RunState state) {
         var recorded = state.undoableSteps();
         var steps = new TreeMap<>(recorded);
+        var seen = new HashSet<Restart>();
         recorded.forEach((number, step) -> step.actions()
                 .forEach((host, actions) -> IntStream.range(0, actions.size())
                         .filter(index -> findRestartStep(actions.get(index)).isPresent())
@@ -34,9 +38,16 @@ final class DeferredRestartSelector {
                                 index -> findRestartStep(actions.get(index)).orElseThrow()))
                         .forEach((restartNumber, indexes) -> {
                             var restart = recorded.get(restartNumber);
+                            // A later copy is only for a rollback that stops at a command before it reaches the first
+                            // copy.
+                            boolean isSelected = seen.add(new Restart(restartNumber, host))
+                                    || indexes.stream()
+                                            .map(actions::get)
+                                            .anyMatch(RollbackRestartScheduler::isIntermediateRestart);
                             // An unfinished restart is repeated from its beginning, because the host may have been
                             // repaired.
-                            boolean isNeeded = restart != null
+                            boolean isNeeded = isSelected
+                                    && restart != null
                                     && hasChangedHost(restart, host)
                                     && step.status(host, indexes.getFirst()) != ActionStatus.UNDONE;
                             var status = isNeeded ? ActionStatus.DONE : ActionStatus.NOT_STARTED;

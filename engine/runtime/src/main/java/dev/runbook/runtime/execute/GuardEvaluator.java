@@ -68,13 +68,15 @@ record GuardEvaluator(NodeSet fleet, RunState state, String run) {
                 name -> !state.hasChangedNothing(
                         Objects.requireNonNull(guard.results().get(name))),
                 name -> readResult(
-                        name, Objects.requireNonNull(guard.results().get(name)).host()));
+                        HostTask.toFileName(name),
+                        Objects.requireNonNull(guard.results().get(name)).host()));
     }
 
-    private CommandResult readResult(String name, String host) {
+    /** Reads the stored result of a command. Throws an IllegalArgumentException if the host cannot supply the result. */
+    CommandResult readResult(String name, String host) {
         try {
             var text = fleet.nodes().containsKey(host)
-                    ? fleet.node(host).readRunFile(run, HostTask.toFileName(name))
+                    ? fleet.node(host).readRunFile(run, name)
                     : Optional.<String>empty();
             return CommandResultParser.parse(text.orElseThrow(() -> new IllegalArgumentException(
                     "the result " + name + " is missing on " + host + ", whose disk may be full")));

@@ -65,7 +65,7 @@ final class NodeJournalReconciler {
     /** Returns an event for each action with an unknown outcome that the host's journal can resolve. */
     List<RunEvent> resolveInDoubtActions(RunState state, Instant at) {
         var events = new ArrayList<RunEvent>();
-        state.undoableSteps()
+        state.stepsAfterLastCheckpoint()
                 .forEach((number, step) -> journals.forEach((host, journal) -> {
                     if (journal.records().isEmpty() && hasRunChangedHost(state, host)) {
                         // The host's journal was lost, so a missing record does not prove that the action never ran.
@@ -115,11 +115,18 @@ final class NodeJournalReconciler {
         });
         return journal.records().isEmpty()
                 ? state
-                : new RunState(state.phase(), steps, state.finished(), state.plan(), state.cause(), state.attempt());
+                : new RunState(
+                        state.phase(),
+                        steps,
+                        state.finished(),
+                        state.plan(),
+                        state.cause(),
+                        state.attempt(),
+                        state.rollbackScope());
     }
 
     private static boolean hasRunChangedHost(RunState state, String host) {
-        return state.undoableSteps().values().stream().anyMatch(step -> {
+        return state.stepsAfterLastCheckpoint().values().stream().anyMatch(step -> {
             var actions = step.actionsOn(host);
             for (int index = 0; index < actions.size(); index++) {
                 if (actions.get(index).changesHostState()

@@ -295,7 +295,9 @@ final class PlanStepExecutor {
                 .flatMap(List::stream)
                 .anyMatch(Action::changesHostState);
         boolean needsNote = RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles())
-                || log.state().attempt() > 1;
+                || log.state().attempt() > 1
+                // A takeover that cannot reach a host must know that its command may have run.
+                || (step.canStopRollback() && fleet.nodes().size() > 1);
         if (step.isCheckpoint() || (changes && needsNote)) {
             appendToHostJournals(
                     listActiveHosts(),

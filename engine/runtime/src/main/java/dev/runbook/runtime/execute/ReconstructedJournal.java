@@ -3,6 +3,7 @@ package dev.runbook.runtime.execute;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.runtime.journal.RollbackScope;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunEvent.StopCause;
 import dev.runbook.runtime.journal.RunPlan;
@@ -222,17 +223,33 @@ final class ReconstructedJournal {
             }
         }
         if (hasRollbackStarted()) {
+            var stop = findRollbackStop(startedSteps);
             events.add(new RunEvent.RollbackBegan(
                     at,
                     new StopCause.StopRequested(
-                            "an earlier controller started the rollback, according to the journals on the hosts")));
+                            "an earlier controller started the rollback, according to the journals on the hosts"),
+                    stop.map(_ -> new RollbackScope(stop, List.of(), List.of()))));
             startedSteps.reversed().stream()
                     .filter(step -> !step.commits())
-                    .takeWhile(step -> !step.isCheckpoint())
+                    .takeWhile(step -> !step.isCheckpoint() && step.index() > stop.orElse(-1))
                     .forEach(step -> events.add(new RunEvent.StepUndoBegan(
                             at, step.index(), List.copyOf(step.actions().keySet()))));
         }
         return events;
+    }
+
+    /** Returns the step at which an earlier controller has decided to stop the rollback, if the plan allows a stop there. */
+    private Optional<Integer> findRollbackStop(List<RunPlan.Step> startedSteps) {
+        for (var step : startedSteps.reversed()) {
+            if (step.isCheckpoint()) {
+                break;
+            }
+            if (step.canStopRollback()
+                    && hasEntryWithText(RunProgressJournalEntries.formatRollbackStopEntry(step.index()))) {
+                return Optional.of(step.index());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns whether a host's own journal ends with an incomplete step, whatever the other hosts claim. */
@@ -310,6 +327,7 @@ final class ReconstructedJournal {
 
     static boolean containsRollbackStart(NodeJournal journal) {
         return journal.hasEntryWithText(ROLLBACK_NOTE)
+                || RunProgressJournalEntries.hasRollbackStopEntry(journal)
                 || journal.hasEntryWithText(RunProgressJournalEntries.PAUSED)
                 || journal.records().stream()
                         .anyMatch(record -> isActionRecord(record) && ActionSequenceNumbers.isUndo(record.number()));

@@ -70,10 +70,13 @@ public final class RevertScheduler {
         this.run = run;
         this.state = state;
         this.host = host;
-        var steps = new TreeMap<>(state.cause().isPresent() ? state.stepsUpToLastCheckpoint() : state.steps());
+        int lastKept = state.cause().isPresent() ? state.findLastKeptStep().orElse(-1) : Integer.MAX_VALUE;
+        // A restart that was rolled back still counts, because the service has read the files of the steps that stayed.
+        var steps = new TreeMap<>(state.steps());
         steps.values().removeIf(step -> step.roles().contains(StepExecutionRole.CHECKPOINT));
-        DeferredRestartSelector.listStepsToUndo(
-                        new RunState(state.phase(), steps, Set.of(), state.plan(), Optional.empty(), 1))
+        DeferredRestartSelector.listStepsToUndo(new RunState(
+                        state.phase(), steps, Set.of(), state.plan(), Optional.empty(), 1, Optional.empty()))
+                .headMap(lastKept, true)
                 .forEach(this::addStep);
         repeatRestartsAcrossCheckpoints();
     }
@@ -194,7 +197,8 @@ public final class RevertScheduler {
                 var record = ActionSequenceNumbers.nameRecord(entry.getValue().recordStep(), undo.index());
                 actions.addAll(
                         switch (undo.action()) {
-                            case FileAction.RestorePath(var path) -> List.of(new RevertPathAction(path, run, record));
+                            case FileAction.RestorePath(var path, var _) ->
+                                List.of(new RevertPathAction(path, run, record));
                             case FileAction.RemoveUploadedFile _ -> List.<Action>of();
                             case PluginAction plugin ->
                                 List.of(plugin.toRevert(run, record).orElseThrow());

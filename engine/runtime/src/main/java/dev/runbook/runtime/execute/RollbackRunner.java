@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Rolls back a run by undoing the steps after its last checkpoint in reverse order. Each step is undone on all of its
+ * Rolls back a run by undoing its {@link RunState#undoableSteps} in reverse order. Each step is undone on all of its
  * hosts before the preceding step, except as {@link #listUndoOrder} describes.
  * If an undo fails on a host, the rollback stops on that host, because the
  * preconditions of the remaining undo actions may not hold. The other hosts continue unless {@link RollbackQuorumGuard}
@@ -363,7 +363,7 @@ final class RollbackRunner {
                 undos.stream()
                         .map(each -> ActionSequenceNumbers.nameRecord(step, each.index()))
                         .toList(),
-                undos.stream().map(StepRollbackActions.UndoAction::action).toList());
+                undos.stream().map(each -> each.adaptTo(log.state())).toList());
     }
 
     /**

@@ -274,18 +274,14 @@ public final class RunExecutor {
     }
 
     private RunOutcome stopAtCheckpoint(StopCause cause, int checkpoint) {
+        boolean pauses = !endRequested && log.state().findStoppingCommand().isEmpty();
         var keptSteps = log.state().plan().orElseThrow().steps().subList(0, checkpoint + 1);
         RetainedPathArchiver.archive(keptSteps, fleet, claim, log.observer());
         // Ignore failures to write the journal note. If no host has the note, a later controller only repeats the
         // rollback.
         var _ = locks.appendNoteOnAllHosts(
-                endRequested ? RunProgressJournalEntries.PARTLY_APPLIED : RunProgressJournalEntries.PAUSED);
-        return new RunOutcome.StoppedAtCheckpointOutcome(
-                cause,
-                checkpoint,
-                ChangedHostFinder.findChangedHosts(log.state()),
-                StepRollbackActions.findRemainingChanges(log.state()),
-                !endRequested);
+                pauses ? RunProgressJournalEntries.PAUSED : RunProgressJournalEntries.PARTLY_APPLIED);
+        return RunOutcome.StoppedAtCheckpointOutcome.of(cause, log.state(), pauses);
     }
 
     /**
@@ -440,19 +436,25 @@ public final class RunExecutor {
     }
 
     private RunOutcome runRollback(StopCause cause) {
-        var checkpoint = log.state().findLastCheckpoint();
         if (log.state().phase() == RunState.RunPhase.PAUSED) {
-            return stopAtCheckpoint(cause, checkpoint.orElseThrow());
+            return stopAtCheckpoint(cause, log.state().findLastCheckpoint().orElseThrow());
         }
+        var began = new RunEvent.RollbackBegan(
+                clock.instant(), cause, new RollbackScopeFinder(fleet, log.state(), claim.run(), cause).findScope());
         var denied = log.state().phase() == RunState.RunPhase.BACKWARD
                 ? Optional.<String>empty()
-                : new RollbackPrecheck(fleet).findRollbackBlocker(log.state());
+                : new RollbackPrecheck(fleet).findRollbackBlocker(log.state().applyEvent(began));
         if (denied.isPresent()) {
             return new RunOutcome.InterruptedOutcome(cause, denied);
         }
         // A host that was lost during the commit may have stored its commit record, which must no longer count.
         boolean wasCommitting = log.state().phase() == RunState.RunPhase.COMMITTING;
-        log.write(new RunEvent.RollbackBegan(clock.instant(), cause));
+        log.write(began);
+        var stop = log.state().findStoppingCommand();
+        if (stop.isPresent()) {
+            // A takeover that finds this note on no host judges the commands again.
+            var _ = locks.appendNoteOnAllHosts(RunProgressJournalEntries.formatRollbackStopEntry(stop.get()));
+        }
         if (wasCommitting
                 || log.state().undoableSteps().values().stream()
                         .anyMatch(step -> RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles()))) {
@@ -476,6 +478,7 @@ public final class RunExecutor {
             result = rollback.run(log.state(), result.getUnresolvedExcluding(reconnectedHosts));
         }
         if (result.isComplete()) {
+            var checkpoint = log.state().findLastKeptStep();
             return checkpoint.isPresent()
                     ? stopAtCheckpoint(cause, checkpoint.get())
                     : RunOutcome.RolledBackOutcome.of(cause, log.state());

@@ -13,8 +13,8 @@ public sealed interface RunOutcome {
     record SuccessOutcome() implements RunOutcome {}
 
     /**
-     * An action failed before the run's commit step, and every host was returned to its original state.
-     * {@code remainingChanges} lists the changes outside the hosts that were not undone.
+     * An action failed before the run's commit step, and every step with an undo was undone.
+     * {@code remainingChanges} lists the commands without an undo, and the other changes that were not undone.
      */
     record RolledBackOutcome(StopCause cause, List<String> remainingChanges) implements RunOutcome {
         public RolledBackOutcome {
@@ -28,19 +28,36 @@ public sealed interface RunOutcome {
     }
 
     /**
-     * The steps after the last checkpoint were rolled back, and the changes before the checkpoint remain.
+     * The steps after the last checkpoint were rolled back, and the changes before the checkpoint remain. A command without an undo acts as a checkpoint at which the run ends.
      *
      * @param checkpoint the index of the checkpoint's step
      * @param changedHosts the hosts that keep changes, in the order in which they were changed
-     * @param remainingChanges the changes after the checkpoint that the rollback did not undo
+     * @param remainingChanges the changes after the checkpoint that the rollback did not undo. After a stop at a command, the list includes the steps that stay.
      * @param paused whether the run keeps its locks and can be resumed. Otherwise, the run has ended as partly applied.
+     * @param atCommand whether the step is a command without an undo
      */
     record StoppedAtCheckpointOutcome(
-            StopCause cause, int checkpoint, List<String> changedHosts, List<String> remainingChanges, boolean paused)
+            StopCause cause,
+            int checkpoint,
+            List<String> changedHosts,
+            List<String> remainingChanges,
+            boolean paused,
+            boolean atCommand)
             implements RunOutcome {
         public StoppedAtCheckpointOutcome {
             changedHosts = List.copyOf(changedHosts);
             remainingChanges = List.copyOf(remainingChanges);
+        }
+
+        /** Returns the outcome of a run whose rollback has reached the last step that it keeps. */
+        public static StoppedAtCheckpointOutcome of(StopCause cause, RunState state, boolean paused) {
+            return new StoppedAtCheckpointOutcome(
+                    cause,
+                    state.findLastKeptStep().orElseThrow(),
+                    ChangedHostFinder.findChangedHosts(state),
+                    StepRollbackActions.findRemainingChanges(state),
+                    paused,
+                    state.findStoppingCommand().isPresent());
         }
     }
 

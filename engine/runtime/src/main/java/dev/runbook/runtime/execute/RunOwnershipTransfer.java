@@ -210,7 +210,16 @@ public final class RunOwnershipTransfer {
         events.addAll(rebuilt.reconstructEvents());
         var state = JournalFile.replayEvents(events);
         events.addAll(new NodeJournalReconciler(journals, state.attempt()).resolveInDoubtActions(state, since));
-        rebuilt.findRunEndEventAtCheckpoint().ifPresent(events::add);
+        var end = rebuilt.findRunEndEventAtCheckpoint();
+        if (end.isPresent() && state.cause().isPresent()) {
+            // No rollback follows that would judge the commands without an undo, and the result must name them.
+            var cause = state.cause().get();
+            new RollbackScopeFinder(fleet, JournalFile.replayEvents(events), run, cause)
+                    .findScope()
+                    .filter(scope -> scope.stopStep().equals(state.findStoppingCommand()))
+                    .ifPresent(scope -> events.add(new RunEvent.RollbackBegan(since, cause, Optional.of(scope))));
+        }
+        end.ifPresent(events::add);
         events.add(createResumeEvent(storedPlan.began(), claim, clock));
         return new TakeoverResult.SuccessfulTakeover(events, claim, lockResult.unavailable());
     }

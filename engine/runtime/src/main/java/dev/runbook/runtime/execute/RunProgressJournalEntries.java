@@ -19,8 +19,10 @@ final class RunProgressJournalEntries {
     /** The journal note for a run that was rolled back to its last checkpoint and can be resumed. */
     static final String PAUSED = "paused";
 
-    /** The journal note for a run that the user ended at its last checkpoint. */
+    /** The journal note for a run that has ended at its last checkpoint or at a command without an undo. */
     static final String PARTLY_APPLIED = "partly applied";
+
+    private static final String ROLLBACK_STOP = "rollback stops at step ";
 
     private static final Pattern STEP = Pattern.compile("step (?<step>\\d{1,4}) attempt (?<attempt>\\d{1,9})");
 
@@ -37,6 +39,15 @@ final class RunProgressJournalEntries {
     /** Returns the journal note that records that the run has reached a step. */
     static String formatStepStartEntry(int step, long attempt) {
         return "step " + step + " attempt " + attempt;
+    }
+
+    /** Returns the journal note for a rollback that keeps the given step, because its command has no undo. */
+    static String formatRollbackStopEntry(int step) {
+        return ROLLBACK_STOP + step;
+    }
+
+    static boolean hasRollbackStopEntry(NodeJournal journal) {
+        return journal.records().stream().anyMatch(record -> record.text().startsWith(ROLLBACK_STOP));
     }
 
     /** Returns the index of the last step that is recorded in a journal note, or -1 if there is none. */

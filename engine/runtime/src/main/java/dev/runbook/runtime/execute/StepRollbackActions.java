@@ -38,6 +38,13 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
      * @param isDeferredRestart whether the action is part of a restart that follows the undo of a file change
      */
     record UndoAction(int index, int number, Action action, boolean isDeferredRestart) {
+        /** Returns the action to send. A new directory may hold the results of a command without an undo. */
+        Action adaptTo(RunState state) {
+            return state.rollbackScope().isPresent() && action instanceof FileAction.RestorePath restore
+                    ? new FileAction.RestorePath(restore.path(), Optional.of(true))
+                    : action;
+        }
+
         /** Returns whether this action is a safety check that must pass before the other undo actions run. */
         boolean isPrecondition() {
             return streamProbes(action).anyMatch(Probe::isRollbackPrecondition);
@@ -121,12 +128,16 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
     /** Returns descriptions of the changes that remain after the run is rolled back. */
     static List<String> findRemainingChanges(RunState state) {
         var remains = new ArrayList<String>();
+        state.rollbackScope().ifPresent(scope -> remains.addAll(new RollbackScopeDescriber(state).describe(scope)));
         state.undoableSteps()
                 .values()
                 .forEach(step -> step.actions().forEach((host, actions) -> {
                     for (int index = 0; index < actions.size(); index++) {
+                        boolean isDescribed = state.rollbackScope().isPresent()
+                                && actions.get(index).hasEffect(Effect.HasNoUndo.class);
                         if (actions.get(index).rollbackStrategy()
-                                instanceof RollbackStrategy.PermanentChange(var difference)) {
+                                        instanceof RollbackStrategy.PermanentChange(var difference)
+                                && !isDescribed) {
                             switch (step.status(host, index)) {
                                 case DONE -> remains.add(difference);
                                 case FAILED, IN_DOUBT ->

@@ -244,9 +244,17 @@ public sealed interface RunEvent {
     @StoredName("run.committed")
     record RunCommitted(Instant at, int step) implements RunEvent {}
 
-    /** Records the start of a rollback after an action failed or the user requested it. */
+    /**
+     * Records the start of a rollback after an action failed or the user requested it.
+     *
+     * @param scope present if a command without an undo has started since the last checkpoint
+     */
     @StoredName("rollback.began")
-    record RollbackBegan(Instant at, StopCause cause) implements RunEvent {}
+    record RollbackBegan(Instant at, StopCause cause, Optional<RollbackScope> scope) implements RunEvent {
+        public RollbackBegan(Instant at, StopCause cause) {
+            this(at, cause, Optional.empty());
+        }
+    }
 
     /** Records the result of undoing an action. {@code index} identifies the original action. */
     @StoredName("undo.ended")
@@ -295,7 +303,7 @@ public sealed interface RunEvent {
         INTERRUPTED,
         /** The run was rolled back to its last checkpoint and keeps its locks, so that it can be resumed. */
         PAUSED,
-        /** The user ended the run at its last checkpoint. */
+        /** The user ended the run at its last checkpoint, or the rollback stopped at a command without an undo. */
         PARTLY_APPLIED
     }
 }

@@ -90,6 +90,11 @@ public record RunPlan(List<Step> steps) {
             return roles.contains(StepExecutionRole.CHECKPOINT) && !actions.isEmpty();
         }
 
+        /** Returns whether the step has a command at which a rollback may have to stop. */
+        public boolean canStopRollback() {
+            return actions.values().stream().flatMap(List::stream).anyMatch(Action::canStopRollback);
+        }
+
         /** Returns the steps on which the actions of a host depend, or an empty list if the actions always run. */
         public List<HandlerTrigger> triggersOn(String host) {
             return triggers.orElse(Map.of()).getOrDefault(host, List.of());

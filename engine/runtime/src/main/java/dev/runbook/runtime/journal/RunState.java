@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
  * @param cause the reason for the rollback
  * @param attempt identifies the current attempt. It starts at 1 and increases when the run is retried from a
  *     checkpoint.
+ * @param rollbackScope present if a rollback has begun after a command without an undo
  */
 public record RunState(
         RunPhase phase,
@@ -31,7 +32,8 @@ public record RunState(
         Set<Integer> finished,
         Optional<RunPlan> plan,
         Optional<StopCause> cause,
-        long attempt) {
+        long attempt,
+        Optional<RollbackScope> rollbackScope) {
     /** The phase of a run. A run is not considered committed until every host has the commit record. */
     public enum RunPhase {
         NEW,
@@ -81,19 +83,19 @@ public record RunState(
     }
 
     public static RunState initial() {
-        return new RunState(RunPhase.NEW, Map.of(), Set.of(), Optional.empty(), Optional.empty(), 1);
+        return new RunState(RunPhase.NEW, Map.of(), Set.of(), Optional.empty(), Optional.empty(), 1, Optional.empty());
     }
 
     public RunState applyEvent(RunEvent event) {
         return switch (event) {
             case RunEvent.RunBegan _ -> phase == RunPhase.NEW ? withPhase(RunPhase.FORWARD) : this;
             case RunEvent.RunPlanned planned ->
-                new RunState(phase, steps, finished, Optional.of(planned.plan()), cause, attempt);
+                new RunState(phase, steps, finished, Optional.of(planned.plan()), cause, attempt, rollbackScope);
             case RunEvent.StepIntended intended -> withStepStarted(intended);
             case RunEvent.StepsReleased released -> withStepRangeStarted(released);
             case RunEvent.StepsWithdrawn withdrawn -> {
                 var remaining = new TreeMap<>(steps).headMap(withdrawn.first());
-                yield new RunState(phase, remaining, finished, plan, cause, attempt);
+                yield new RunState(phase, remaining, finished, plan, cause, attempt, rollbackScope);
             }
             case RunEvent.StepResumed resumed ->
                 withStep(resumed.step(), step -> step.withActionsResumed(resumed.actions()))
@@ -111,10 +113,18 @@ public record RunState(
             case RunEvent.RunCommitted committed ->
                 withPhase(RunPhase.COMMITTED).withStepFinished(committed.step(), true);
             case RunEvent.RollbackBegan rollback ->
-                new RunState(RunPhase.BACKWARD, steps, finished, plan, Optional.of(rollback.cause()), attempt);
+                new RunState(
+                        RunPhase.BACKWARD,
+                        steps,
+                        finished,
+                        plan,
+                        Optional.of(rollback.cause()),
+                        attempt,
+                        rollback.scope());
             case RunEvent.StepUndoBegan began -> withStep(began.step(), step -> step.withUndoStarted(began.hosts()));
             case RunEvent.UndoEnded ended ->
-                withStep(ended.step(), step -> step.withUndoResult(ended.host(), ended.index(), ended.result()));
+                withStep(ended.step(), step -> step.withUndoResult(ended.host(), ended.index(), ended.result()))
+                        .withUndoNote(ended);
             case RunEvent.RetryBegan retry -> toRetryState(retry.attempt());
             case RunEvent.RunEnded ended ->
                 // A run that was interrupted or needs manual intervention can still be resumed or rolled back, so its
@@ -153,28 +163,66 @@ public record RunState(
                 .max(Integer::compare);
     }
 
-    /** Returns the steps that a rollback covers, which are the started steps after the last checkpoint. */
-    public NavigableMap<Integer, StepState> undoableSteps() {
+    /** Returns the index of the step whose command without an undo stops the rollback, once that rollback has begun. */
+    public Optional<Integer> findStoppingCommand() {
+        return rollbackScope.flatMap(RollbackScope::stopStep);
+    }
+
+    /** Returns the index of the last step that a rollback keeps, which is a checkpoint or a command without an undo. */
+    public Optional<Integer> findLastKeptStep() {
+        return findStoppingCommand().or(this::findLastCheckpoint);
+    }
+
+    /** Returns whether a command that can stop a rollback has started since the last checkpoint. */
+    public boolean canCommandStopRollback() {
+        for (var step : stepsAfterLastCheckpoint().values()) {
+            for (var host : step.actions().keySet()) {
+                if (step.hasAction(host, (action, status) -> status.hasBegun() && action.canStopRollback())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    public NavigableMap<Integer, StepState> stepsAfterLastCheckpoint() {
         return new TreeMap<>(steps).tailMap(findLastCheckpoint().orElse(-1), false);
     }
 
-    /** Returns the started steps up to the last checkpoint. A rollback does not undo these steps. */
-    public NavigableMap<Integer, StepState> stepsUpToLastCheckpoint() {
-        return new TreeMap<>(steps).headMap(findLastCheckpoint().orElse(-1), true);
+    /** Returns the started steps that a rollback covers. */
+    public NavigableMap<Integer, StepState> undoableSteps() {
+        return new TreeMap<>(steps).tailMap(findLastKeptStep().orElse(-1), false);
+    }
+
+    /** Returns the started steps that a rollback does not undo. */
+    public NavigableMap<Integer, StepState> keptSteps() {
+        return new TreeMap<>(steps).headMap(findLastKeptStep().orElse(-1), true);
+    }
+
+    private RunState withUndoNote(RunEvent.UndoEnded ended) {
+        if (rollbackScope.isPresent()
+                && ended.result() instanceof ActionResult.SuccessResult success
+                && success.note().isPresent()) {
+            var scope =
+                    rollbackScope.get().withNote(ended.host(), success.note().get());
+            return new RunState(phase, steps, finished, plan, cause, attempt, Optional.of(scope));
+        }
+        return this;
     }
 
     private RunState toPausedState() {
         var stillFinished = new HashSet<>(finished);
-        stillFinished.retainAll(stepsUpToLastCheckpoint().keySet());
-        return new RunState(RunPhase.PAUSED, steps, stillFinished, plan, cause, attempt);
+        stillFinished.retainAll(keptSteps().keySet());
+        return new RunState(RunPhase.PAUSED, steps, stillFinished, plan, cause, attempt, rollbackScope);
     }
 
     private RunState toRetryState(long nextAttempt) {
-        return new RunState(RunPhase.FORWARD, stepsUpToLastCheckpoint(), finished, plan, Optional.empty(), nextAttempt);
+        return new RunState(
+                RunPhase.FORWARD, keptSteps(), finished, plan, Optional.empty(), nextAttempt, Optional.empty());
     }
 
     private RunState withPhase(RunPhase next) {
-        return new RunState(next, steps, finished, plan, cause, attempt);
+        return new RunState(next, steps, finished, plan, cause, attempt, rollbackScope);
     }
 
     private RunState withStepFinished(int step, boolean isFinished) {
@@ -184,7 +232,7 @@ public record RunState(
         } else {
             next.remove(step);
         }
-        return new RunState(phase, steps, next, plan, cause, attempt);
+        return new RunState(phase, steps, next, plan, cause, attempt, rollbackScope);
     }
 
     private RunState withStepStarted(RunEvent.StepIntended intended) {
@@ -194,7 +242,7 @@ public record RunState(
     private RunState withStep(int step, StepState state) {
         var next = new TreeMap<>(steps);
         next.put(step, state);
-        return new RunState(phase, next, finished, plan, cause, attempt);
+        return new RunState(phase, next, finished, plan, cause, attempt, rollbackScope);
     }
 
     /** Marks all steps in the event's range as started, because any host may have started any of them. */

@@ -11,6 +11,7 @@ import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.Arrays;
@@ -37,7 +38,9 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
         TRANSFER,
         REBOOTS_HOST,
         IRREVERSIBLE,
-        PERMANENT
+        PERMANENT,
+        COMMAND_WITHOUT_UNDO,
+        CAN_STOP_ROLLBACK
     }
 
     /** An action with the usual kinds of component, for warming up the serializers. */
@@ -68,6 +71,8 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
             case REBOOTS_HOST -> action.hasEffect(Effect.RebootsHost.class);
             case IRREVERSIBLE -> strategy instanceof RollbackStrategy.UnsupportedRollback;
             case PERMANENT -> strategy instanceof RollbackStrategy.PermanentChange;
+            case COMMAND_WITHOUT_UNDO -> action.hasEffect(Effect.HasNoUndo.class);
+            case CAN_STOP_ROLLBACK -> action.canStopRollback();
         };
         return new WithheldAction(
                 action.direction(),
@@ -122,6 +127,11 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
 
     @Override
     public List<Effect> effects() {
+        if (traits.contains(Trait.COMMAND_WITHOUT_UNDO)) {
+            return List.of(new Effect.HasNoUndo(
+                    traits.contains(Trait.CAN_STOP_ROLLBACK) ? Optional.empty() : Optional.of(RunTimeExpression.FALSE),
+                    Optional.empty()));
+        }
         return traits.contains(Trait.REBOOTS_HOST) ? List.of(new Effect.RebootsHost()) : List.of();
     }
 

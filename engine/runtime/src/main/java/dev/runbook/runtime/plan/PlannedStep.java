@@ -68,6 +68,11 @@ public record PlannedStep(
         return roles.contains(StepExecutionRole.CHECKPOINT) && findSkipReason().isEmpty();
     }
 
+    /** Returns whether the step has a command at which a rollback may have to stop. */
+    public boolean canStopRollback() {
+        return streamForwardActions().anyMatch(Action::canStopRollback);
+    }
+
     /** Returns why the step applies to no host, or empty if it applies to at least one host. */
     public Optional<String> findSkipReason() {
         return hosts.values().stream().allMatch(HostPlan.CONDITION_FALSE::equals)

@@ -2,7 +2,6 @@ package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.PredictedHostState;
@@ -125,6 +124,7 @@ public final class Planner {
     private PlanningResult plan() {
         loaded.warnings().forEach(this::reportProblem);
         var steps = new ArrayList<PlannedStep>();
+        var tasksWithoutUndo = new ArrayList<String>();
         boolean previousWasFree = false;
         boolean previousWasFileStep = false;
         var batchOrder = orderHosts(new PlanRule.PendingStep(facts, facts, Map.of(), Map.of()));
@@ -149,6 +149,9 @@ public final class Planner {
             for (var part : rolling ? planned.splitByHost(orderHosts(pending)) : List.of(planned)) {
                 applyRules(step, part, nodes);
                 steps.add(part);
+                if (part.canStopRollback() && step.when().orElse(null) instanceof StepWhenCondition.TaskCondition) {
+                    tasksWithoutUndo.add((part.index() + 1) + " (" + part.name() + ")");
+                }
                 notifications.recordChanges(step, part, scopes, nodes);
                 guards.recordResults(step, part, scopes, nodes);
             }
@@ -169,7 +172,7 @@ public final class Planner {
         if (problems.stream().anyMatch(Problem::isError)) {
             return new PlanningResult.RejectedPlan(deduplicateProblems());
         }
-        warnAboutTasksWithoutUndo(steps);
+        warnAboutTasksWithoutUndo(tasksWithoutUndo);
         var scheduled = new RollbackRestartScheduler(steps, facts, run, this::reportProblem).deferRollbackRestarts();
         var plan = new Plan(run, loaded.runbook().name(), scheduled, facts, problems);
         for (var rule : rules) {
@@ -178,19 +181,13 @@ public final class Planner {
         return new PlanningResult.SuccessfulPlan(plan);
     }
 
-    private void warnAboutTasksWithoutUndo(List<PlannedStep> steps) {
-        var names = steps.stream()
-                .filter(step -> step.streamForwardActions()
-                        .anyMatch(action -> action.hasEffect(Effect.RunsCommand.class)
-                                && action.rollbackStrategy() instanceof RollbackStrategy.PermanentChange))
-                .map(step -> (step.index() + 1) + " (" + step.name() + ")")
-                .toList();
+    private void warnAboutTasksWithoutUndo(List<String> names) {
         if (!names.isEmpty()) {
             reportProblem(Problem.onCommandLine(
                             "no-undo",
-                            "these steps are irreversible, so a rollback leaves their changes in place: "
+                            "these steps have no undo, so a rollback stops at the last one that has changed something: "
                                     + String.join(", ", names),
-                            "if a command changes nothing, set `changed_when: false` on its task")
+                            "give the task an undo command in the variable `runbook_undo`, or set `changed_when: false` if it changes nothing")
                     .asWarning());
         }
     }
@@ -217,6 +214,8 @@ public final class Planner {
         boolean independent =
                 loaded.runbook().strategy() == Runbook.ExecutionStrategy.FREE && !requiresBarrier(step, planned);
         return (independent || type.hasRole(StepExecutionRole.PREPARATION_ONLY))
+                // Like a checkpoint, the end of a rollback must be a point that all hosts have reached.
+                && !planned.canStopRollback()
                 && planned.question().isEmpty()
                 && Collections.disjoint(
                         planned.roles(),

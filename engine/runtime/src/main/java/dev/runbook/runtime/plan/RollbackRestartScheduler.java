@@ -83,6 +83,12 @@ public final class RollbackRestartScheduler {
                         || (isCommandWithEffect(action) && !isReloadCommand(action)));
     }
 
+    /** Returns whether the action activates a unit only because the undo command of an earlier step may need the unit. */
+    public static boolean isIntermediateRestart(Action action) {
+        return action instanceof DeferredRestartAction(var _, RestoreUnitState restore)
+                && !restore.activation().required();
+    }
+
     /** Returns the steps with the deferred restarts added. */
     public List<PlannedStep> deferRollbackRestarts() {
         var undoable = planned.stream().takeWhile(each -> !each.commits()).toList();
@@ -126,9 +132,8 @@ public final class RollbackRestartScheduler {
             scheduleReloadCommand(step, host, undo.get());
         } else if (isRestart(step, host)) {
             if (wereUnitsActive(step, host)) {
-                listChanges(step, host, earlier -> controlsManagedService(earlier, host)).stream()
-                        .findFirst()
-                        .ifPresent(change -> deferRestart(step, change, host));
+                var changes = listChanges(step, host, earlier -> controlsManagedService(earlier, host));
+                listRestartPositions(step, changes).forEach(position -> deferRestart(step, position, host));
             }
         } else if (undo.filter(UndoCommand::mentionsReload).isPresent()) {
             warnAboutFilesRestoredLater(host, undo.get(), step, "the command does more than reload a service");
@@ -176,14 +181,18 @@ public final class RollbackRestartScheduler {
             case RESTARTED -> Kind.RESTART;
             case RELOADED -> Kind.RELOAD;
         };
+        var positions = listRestartPositions(step, changes);
         for (int index = changes.size() - 1; index > 0 && !isManaged && kind != Kind.NONE; index--) {
             var change = changes.get(index);
             if (changesFiles(change, host)
                     && findUndoCommand(changes.get(index - 1), host).isPresent()) {
                 deferUnitActivation(step, change, host, action.toUndo(new UnitActivation(kind, false)));
+                positions.remove(change);
             }
         }
-        deferUnitActivation(step, changes.getFirst(), host, action.toUndo(new UnitActivation(kind, true)));
+        for (var position : positions) {
+            deferUnitActivation(step, position, host, action.toUndo(new UnitActivation(kind, true)));
+        }
         var early =
                 action.withUndoActivation(startsEarly ? new UnitActivation(Kind.START, false) : UnitActivation.NONE);
         editActions(
@@ -194,6 +203,24 @@ public final class RollbackRestartScheduler {
                         .toList());
     }
 
+    /**
+     * Returns the steps that get a copy of a restart, in the order of the runbook. The first change always gets a copy. A command without an undo may keep a rollback from reaching that change, so the first change after each such command gets a copy too, or else the restart step itself. A rollback uses the earliest copy that it reaches.
+     */
+    private List<PlannedStep> listRestartPositions(PlannedStep restart, List<PlannedStep> changes) {
+        var positions = new ArrayList<PlannedStep>();
+        for (int index = 0; index < changes.size(); index++) {
+            var change = changes.get(index);
+            var next = index + 1 < changes.size() ? changes.get(index + 1) : restart;
+            if (index == 0) {
+                positions.add(change);
+            }
+            if (planned.subList(change.index(), next.index()).stream().anyMatch(PlannedStep::canStopRollback)) {
+                positions.add(next);
+            }
+        }
+        return positions;
+    }
+
     private static boolean isMount(String unit) {
         return unit.endsWith(".mount") || unit.endsWith(".automount");
     }
@@ -201,7 +228,10 @@ public final class RollbackRestartScheduler {
     private void deferUnitActivation(PlannedStep step, PlannedStep change, String host, RestoreUnitState restore) {
         // The unit must return to its state before the change, because a command may install or start the unit.
         var record = new RecordUnitState(restore.unit());
-        editActions(change, host, actions -> actions.contains(record) ? actions : prepend(List.of(record), actions));
+        if (change.index() != step.index()) {
+            editActions(
+                    change, host, actions -> actions.contains(record) ? actions : prepend(List.of(record), actions));
+        }
         deferRestart(step, change, host, action -> action instanceof SetUnitState ? Stream.of(restore) : Stream.of());
     }
 
@@ -227,7 +257,7 @@ public final class RollbackRestartScheduler {
                                 .isPresent()));
         var position = changes.isEmpty() ? step : changes.getFirst();
         if (!changes.isEmpty()) {
-            deferRestart(step, position, host);
+            listRestartPositions(step, changes).forEach(each -> deferRestart(step, each, host));
             scheduled.set(
                     step.index(),
                     scheduled
@@ -284,10 +314,11 @@ public final class RollbackRestartScheduler {
         var deferred = buildRestart(actions, changesUnitFiles(change, restart, host), repeat).reversed().stream()
                 .<Action>map(undo -> new DeferredRestartAction(restart.index(), undo))
                 .toList();
-        editActions(change, host, existing -> prepend(deferred, existing));
+
         if (hasOnlyRestartChanges(actions)) {
             editActions(restart, host, RollbackRestartScheduler::excludeFromRollback);
         }
+        editActions(change, host, existing -> prepend(deferred, existing));
     }
 
     private void editActions(PlannedStep step, String host, UnaryOperator<List<Action>> edit) {

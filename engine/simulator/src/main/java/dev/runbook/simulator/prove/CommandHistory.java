@@ -3,7 +3,6 @@ package dev.runbook.simulator.prove;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.RebootHost;
-import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.runtime.plan.Plan;
 import dev.runbook.simulator.SimulatedNode;
@@ -72,7 +71,7 @@ record CommandHistory(Map<String, List<SimulatedNode.ExecutedCommandOrReboot>> b
                 for (var action : actions) {
                     if (action instanceof RunCommandAction command
                             && command.changesHostState()
-                            && !(command.rollbackStrategy() instanceof RollbackStrategy.PermanentChange)
+                            && !(command.effect() instanceof RunCommandAction.CommandSideEffect.PermanentSideEffect)
                             && command.description().isEmpty()) {
                         long runs = countExecutionsSinceUndo(host, step.index(), command);
                         long count = command.isRepeatable() ? Math.min(runs, 1) : runs;

@@ -21,6 +21,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,10 @@ final class FailureScenarioExecution {
     private final List<RollbackToCheckpoint> checkpointStops = new ArrayList<>();
     private final List<RunState> statesAtRollback = new ArrayList<>();
     private Map<String, SimulatedNodeState> checkpointState = Map.of();
+
+    /** The state of the hosts after each finished step that can stop a rollback. */
+    private final Map<Integer, Map<String, SimulatedNodeState>> statesAfterCommands = new HashMap<>();
+
     private final int eventsBeforeRun;
 
     private long epoch;
@@ -106,8 +111,12 @@ final class FailureScenarioExecution {
                     executor -> continueRun(executor, kill.orElseThrow().next()));
         }
         if (outcome.get() instanceof RunOutcome.StoppedAtCheckpointOutcome stopped) {
+            // If the step of a command did not finish, no later step has started, and the rollback had nothing to undo.
+            var expected = stopped.atCommand()
+                    ? statesAfterCommands.getOrDefault(stopped.checkpoint(), captureState())
+                    : checkpointState;
             checkpointStops.add(new RollbackToCheckpoint(
-                    stopped.checkpoint(), checkpointState, captureState(), CommandHistory.of(nodes, plan)));
+                    stopped.checkpoint(), expected, captureState(), CommandHistory.of(nodes, plan)));
             // The simulated crash has not happened yet, so carry it over to the runbook process that retries the batch.
             kill.ifPresent(
                     pending -> kills.addFirst(pending.withRecordsAlreadyWritten(records.size() - recordsBefore)));
@@ -150,6 +159,9 @@ final class FailureScenarioExecution {
                 && plan.steps().get(step.step()).isCheckpoint()) {
             checkpointState = captureState();
 
+        } else if (event instanceof RunEvent.StepEnded ended
+                && plan.steps().get(ended.step()).canStopRollback()) {
+            statesAfterCommands.put(ended.step(), captureState());
         } else if (event instanceof RunEvent.RollbackBegan) {
             statesAtRollback.add(replayState());
         }
@@ -250,7 +262,15 @@ final class FailureScenarioExecution {
         var state = replayState();
         var phase = state.phase();
         if (phase == RunState.RunPhase.ENDED) {
-            return new RunOutcome.SuccessOutcome();
+            if (state.findStoppingCommand().isEmpty()) {
+                return new RunOutcome.SuccessOutcome();
+            }
+            // Like the command line, only release the locks. The invariants report a lock that remains.
+            var _ = RunOwnershipTransfer.releaseLocks(
+                    createNodeSet(),
+                    new NodeLockRequest(
+                            plan.run().id(), epoch, "prove", plan.run().planned()));
+            return RunOutcome.StoppedAtCheckpointOutcome.of(state.cause().orElseThrow(), state, false);
         }
         boolean forward = phase == RunState.RunPhase.COMMITTED
                 || next == FailureScenario.RecoveryCommand.RESUME

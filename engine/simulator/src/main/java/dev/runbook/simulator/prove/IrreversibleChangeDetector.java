@@ -3,6 +3,7 @@ package dev.runbook.simulator.prove;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.RebootHost;
 import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.plan.Plan;
@@ -19,7 +20,9 @@ final class IrreversibleChangeDetector {
 
     private record ExecutedChange(int step, String host, Action action) {
         boolean isIrreversible() {
-            return action.rollbackStrategy() instanceof RollbackStrategy.UnsupportedRollback;
+            return action.rollbackStrategy() instanceof RollbackStrategy.UnsupportedRollback
+                    || (action instanceof RunCommandAction command
+                            && command.effect() instanceof RunCommandAction.CommandSideEffect.IrreversibleSideEffect);
         }
     }
 
@@ -54,7 +57,7 @@ final class IrreversibleChangeDetector {
      * an irreversible command or a reboot that put other changes into effect.
      */
     private static Optional<Violation> findMissingCheckpoint(Plan plan, RunState state, List<ExecutedChange> changes) {
-        int currentBatch = state.undoableSteps().entrySet().stream()
+        int currentBatch = state.stepsAfterLastCheckpoint().entrySet().stream()
                 .filter(step -> step.getValue().roles().contains(StepExecutionRole.BEGINS_BATCH))
                 .mapToInt(Map.Entry::getKey)
                 .max()
@@ -79,7 +82,7 @@ final class IrreversibleChangeDetector {
     /** Returns the actions after the last checkpoint that may have changed a host. */
     private static List<ExecutedChange> listChanges(RunState state) {
         var changes = new ArrayList<ExecutedChange>();
-        state.undoableSteps()
+        state.stepsAfterLastCheckpoint()
                 .forEach((number, step) -> new TreeMap<>(step.actions()).forEach((host, actions) -> {
                     for (int index = 0; index < actions.size(); index++) {
                         boolean mayHaveRun = switch (step.status(host, index)) {

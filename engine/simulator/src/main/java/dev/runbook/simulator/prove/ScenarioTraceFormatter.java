@@ -57,7 +57,10 @@ final class ScenarioTraceFormatter {
                                 .map(description -> "; " + description)
                                 .collect(Collectors.joining());
             case RunOutcome.StoppedAtCheckpointOutcome stopped ->
-                "the run " + (stopped.paused() ? "paused" : "ended") + " at the checkpoint at step "
+                "the run " + (stopped.paused() ? "paused" : "ended")
+                        + (stopped.atCommand()
+                                ? " at the command without an undo at step "
+                                : " at the checkpoint at step ")
                         + (stopped.checkpoint() + 1) + " because " + describeCause(stopped.cause());
             case RunOutcome.ManualInterventionOutcome stuck ->
                 "the run needs manual intervention "

@@ -1,6 +1,7 @@
 package dev.runbook.simulator.prove;
 
 import dev.runbook.runtime.execute.RunOutcome;
+import dev.runbook.runtime.journal.RollbackScope;
 import dev.runbook.simulator.InjectedFaultType;
 import dev.runbook.simulator.SimulatedNodeState;
 import dev.runbook.simulator.Violation;
@@ -56,8 +57,8 @@ final class SimulationInvariants {
     private String describeFinalState(FailureScenarioExecution run) {
         var view = run.captureState();
         var last = run.outcomes().getLast();
-        if (last instanceof RunOutcome.StoppedAtCheckpointOutcome) {
-            return "at a checkpoint";
+        if (last instanceof RunOutcome.StoppedAtCheckpointOutcome stopped) {
+            return stopped.atCommand() ? "at a command without an undo" : "at a checkpoint";
         }
         boolean isApplied = withoutInodes(view).equals(applied);
         if (isApplied && last instanceof RunOutcome.SuccessOutcome) {
@@ -69,7 +70,7 @@ final class SimulationInvariants {
     private List<Violation> checkOutcomes(FailureScenarioExecution run) {
         var violations = new ArrayList<>(checkLastOutcome(run));
         for (var stop : run.checkpointStops()) {
-            if (!withoutInodes(stop.found()).equals(withoutInodes(stop.expected()))) {
+            if (!isRestored(run, withoutInodes(stop.expected()), withoutInodes(stop.found()))) {
                 violations.add(new Violation(
                         "the run reports a rollback to the checkpoint, but "
                                 + describeDifferences(withoutInodes(stop.expected()), withoutInodes(stop.found())),
@@ -130,12 +131,45 @@ final class SimulationInvariants {
         var violations =
                 new ArrayList<>(CommandHistory.of(run.nodes(), run.plan()).checkCommandExecutions(run.plan(), 0));
         var view = run.captureState();
-        if (!view.equals(run.initialState())) {
+        if (!isRestored(run, run.initialState(), view)) {
             violations.add(new Violation(
                     "the run reports a rollback, but " + describeDifferences(run.initialState(), view), UNDO_HINT));
         }
         violations.addAll(run.nodes().collectFromModels(model -> model.findRemainingChanges(rolledBack)));
         return violations;
+    }
+
+    /** Compares two states, except for the effects of the commands without an undo that the rollback has passed and named. */
+    private static boolean isRestored(
+            FailureScenarioExecution run,
+            Map<String, SimulatedNodeState> expected,
+            Map<String, SimulatedNodeState> found) {
+        if (found.equals(expected)) {
+            return true;
+        }
+        // A simulated command changes only the paths in its arguments.
+        var arguments = new ArrayList<String>();
+        for (var state : run.statesAtRollback()) {
+            for (var command :
+                    state.rollbackScope().map(RollbackScope::commands).orElse(List.of())) {
+                if (!command.verdict().isChange()) {
+                    run.plan()
+                            .steps()
+                            .get(command.step())
+                            .actionsOn(command.host())
+                            .forEach(action -> arguments.addAll(action.command()));
+                }
+            }
+        }
+        arguments.removeIf(argument -> !argument.startsWith("/"));
+        return withoutPaths(found, arguments).equals(withoutPaths(expected, arguments));
+    }
+
+    private static Map<String, SimulatedNodeState> withoutPaths(
+            Map<String, SimulatedNodeState> views, List<String> paths) {
+        var rest = new TreeMap<>(views);
+        rest.replaceAll((_, view) -> view.withoutPaths(paths));
+        return rest;
     }
 
     private static Map<String, SimulatedNodeState> withoutInodes(Map<String, SimulatedNodeState> views) {

@@ -141,7 +141,10 @@ public record ActionScriptRenderer(ActionId id, Secrets secrets) {
             case FileAction.RemoveUploadedFile(var path) -> List.of("rb_remove_uploaded_file", normalizePath(path));
             case FileAction.MovePath(var from, var to) -> List.of("rb_move", normalizePath(from), normalizePath(to));
             case PathAction change -> new PathScriptRenderer(change, id.record(), secrets).render();
-            case FileAction.RestorePath _ -> List.of("rb_restore_path", id.record());
+            case FileAction.RestorePath restore ->
+                restore.keepsUsedDirectory().orElse(false)
+                        ? List.of("rb_restore_path", id.record(), "keep")
+                        : List.of("rb_restore_path", id.record());
             case FileAction.ArchiveRetainedPaths(var records) ->
                 concatArguments(List.of("rb_archive_retained_paths"), records);
             case FileAction.SetFileAttributes(var path, var attributes, var label) ->

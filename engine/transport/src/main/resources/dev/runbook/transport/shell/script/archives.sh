@@ -232,7 +232,7 @@ rb_undo_tree() { # version
     if [ -d "$rb_held" ] && ! rb_contains_mount "$rb_path" && rb_compute_tree_version "$rb_leaf" && [ "$rb_version" = "$1" ]; then
         rb_rename "$rb_leaf" "$rb_held/new"
     else
-        rb_retain_foreign_data move
+        rb_undo_used_directory
     fi
     sync .
 }

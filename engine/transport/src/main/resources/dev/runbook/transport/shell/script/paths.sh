@@ -623,7 +623,8 @@ rb_retain_removed_entry() {
     rb_finish_path_change absent . "$rb_held"
 }
 
-rb_restore_path() { # record
+rb_restore_path() { # record [keep]
+    rb_keeps_used_directory=${2:-}
     rb_record=$rb_run/path-$1
     [ -e "$rb_record" ] || [ -e "$rb_record.holding" ] || rb_exit_already_done
     rb_undo_recorded_change
@@ -825,8 +826,18 @@ rb_undo_directories() {
     [ "$rb_progress" != 'done' ] || [ "$rb_version" = "$rb_left_version" ] || rb_note_later_attributes "The rollback has removed it."
     (rb_remove_empty_directories "$rb_extra" "$rb_path")
     rmdir --ignore-fail-on-non-empty -- "$rb_leaf"
-    [ ! -d "$rb_leaf" ] || rb_retain_foreign_data move
+    [ ! -d "$rb_leaf" ] || rb_undo_used_directory
     sync .
+}
+
+# Handles a new directory with entries that no step recorded. If a command without an undo has started, the entries may
+# be its results, which stay like its other effects.
+rb_undo_used_directory() {
+    if [ -n "${rb_keeps_used_directory:-}" ] && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
+        rb_send_message note "the new directory $rb_path was left in place, because it has content that no step recorded"
+    else
+        rb_retain_foreign_data move
+    fi
 }
 
 rb_remove_empty_directories() { # deepest ancestor-that-stays

@@ -3,6 +3,7 @@ package dev.runbook.simulator.prove;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.controlplane.facts.SampleFacts;
+import dev.runbook.runtime.plan.Plan;
 import dev.runbook.runtime.plan.SamplePlans;
 import dev.runbook.simulator.SimulationContext;
 import java.io.IOException;
@@ -27,11 +28,13 @@ class BrokenRunbooksTest {
 
     @Test
     void detectsIrreversibleCommandBeforeVerification() throws IOException {
-        assertViolationFound(
-                VERIFY_STEP,
-                "  - name: Notify the pager\n    command: {argv: [touch, /var/lib/notified], irreversible: true}\n"
-                        + VERIFY_STEP,
-                "could not be rolled back");
+        // The plan refuses such a command inside the outage.
+        var plan = new SamplePlans(directory, SampleFacts.stacked()).requirePlan("""
+                - command: {argv: [touch, /var/lib/notified], irreversible: true}
+                - verify:
+                """);
+
+        assertViolationFound(plan, "could not be rolled back");
     }
 
     @Test
@@ -79,7 +82,11 @@ class BrokenRunbooksTest {
 
     private void assertViolationFound(String text, String replacement, String violation) throws IOException {
         var plans = new SamplePlans(directory, SampleFacts.stacked());
-        var plan = SamplePlans.requirePlan(plans.planBundledWithEdit("restore.yml", text, replacement));
+        assertViolationFound(
+                SamplePlans.requirePlan(plans.planBundledWithEdit("restore.yml", text, replacement)), violation);
+    }
+
+    private static void assertViolationFound(Plan plan, String violation) {
 
         var context = SimulationContext.createForDryRun();
         var faultFree = new FailureScenarioExecution(plan, FailureScenario.FAULT_FREE, context).run();

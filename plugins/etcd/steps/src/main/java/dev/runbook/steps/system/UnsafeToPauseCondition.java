@@ -39,6 +39,13 @@ record UnsafeToPauseCondition(String description, String hint) {
         return findUncommittedRestore(context).or(() -> findStoppedService(context, context.host(), _ -> true));
     }
 
+    /** Returns whether the etcd steps have stopped a service, or have switched to data that is not yet committed. */
+    static boolean isInsideOutage(ControlPlaneContext context) {
+        return context.isStateFlagSetByEarlierStep(ControlPlaneFlag.API_STOPPED)
+                || context.isStateFlagSetByEarlierStep(ControlPlaneFlag.MEMBER_STOPPED)
+                || findUncommittedRestore(context).isPresent();
+    }
+
     private static Optional<UnsafeToPauseCondition> findUncommittedRestore(ControlPlaneContext context) {
         return context.isStateFlagSetByEarlierStep(ControlPlaneFlag.SWITCHED)
                         && !context.isStateFlagSetByEarlierStep(HostStateFlag.COMMITTED)

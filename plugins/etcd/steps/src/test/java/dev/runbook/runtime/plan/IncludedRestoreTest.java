@@ -3,6 +3,7 @@ package dev.runbook.runtime.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.Repository;
+import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.inventory.source.InvocationEnvironment;
@@ -51,6 +52,33 @@ class IncludedRestoreTest {
         assertThat(steps.subList(1, steps.size() - 1).stream().map(PlannedStep::hosts))
                 .containsExactlyElementsOf(
                         alone.steps().stream().map(PlannedStep::hosts).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"  - name: Verify the restored cluster\n", "  - name: Commit\n"})
+    void refusesCommandWithoutUndoInsideRestore(String nextStep, @TempDir Path directory) throws IOException {
+        assertRefusedInOutage(new SamplePlans(directory, SampleFacts.stacked())
+                .planBundledWithEdit(
+                        "restore.yml", nextStep, "  - command: {argv: [migrate], irreversible: true}\n" + nextStep));
+    }
+
+    @Test
+    void refusesCommandWithoutUndoWhileApiServersAreStopped(@TempDir Path directory) throws IOException {
+        var plans = new SamplePlans(directory, SampleFacts.stacked());
+        var steps = "- stop-apiserver:\n- command: {argv: [migrate], %s}\n- start-apiserver:\n";
+
+        assertRefusedInOutage(plans.planSteps(steps.formatted("irreversible: true")));
+        plans.requirePlan(steps.formatted("read_only: true"));
+        plans.requirePlan(steps.formatted("undo: [unmigrate]"));
+    }
+
+    private static void assertRefusedInOutage(Planner.PlanningResult result) {
+        assertThat(result)
+                .isInstanceOfSatisfying(
+                        Planner.PlanningResult.RejectedPlan.class,
+                        rejected -> assertThat(rejected.problems())
+                                .map(Problem::code)
+                                .contains("no-undo-in-outage"));
     }
 
     /** Ignoring the input would restore the backup itself, and lose the writes that the user wants to keep. */
