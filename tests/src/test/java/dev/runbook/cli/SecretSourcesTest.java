@@ -230,7 +230,7 @@ class SecretSourcesTest {
                         + store.directory();
 
         write("kubeconfig", kubeconfig.formatted(etcd, "token: zq-kube-token"));
-        assertThat(run(ExitCode.PREFLIGHT, undelete).stderr()).contains("returned status 404");
+        assertThat(run(ExitCode.STUCK, undelete).stderr()).contains("returned status 404");
         write("kubeconfig", kubeconfig.formatted(etcd, "token: [zq-malformed-kubeconfig"));
         run(ExitCode.BAD_INPUT, undelete);
     }
