@@ -112,16 +112,18 @@ public record BackupCatalog(String url, List<ClusterBackupCatalog> clusters, Lis
                 listed.computeIfAbsent(backup, _ -> new ArrayList<>()).add(object.get());
             }
         }
-        // Objects that were named before the revision was known belong to the snapshot with the same time.
-        for (var backup : List.copyOf(listed.keySet())) {
+        // Objects that were named before the revision was known belong to every backup with the same time. If only one
+        // backup got them, a repeated attempt or a stray object could take them away from a complete backup.
+        var joined = new ArrayList<BackupListEntry>();
+        listed.forEach((backup, objects) -> {
             if (backup.name().hasRevision()) {
-                var named = listed.remove(
-                        new BackupListEntry(backup.directory(), backup.name().withoutRevision()));
-                if (named != null) {
-                    listed.computeIfAbsent(backup, _ -> new ArrayList<>()).addAll(named);
-                }
+                var planned =
+                        new BackupListEntry(backup.directory(), backup.name().withoutRevision());
+                objects.addAll(listed.getOrDefault(planned, List.of()));
+                joined.add(planned);
             }
-        }
+        });
+        joined.forEach(listed::remove);
         return listed;
     }
 

@@ -12,6 +12,7 @@ import dev.runbook.backup.store.StoredObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -31,7 +32,8 @@ public final class BackupCopier {
             throws BackupStoreException {
         this.from = from;
         this.to = to;
-        this.destinationSizes = to.list("").stream().collect(toMap(StoredObject::name, StoredObject::size));
+        this.destinationSizes =
+                new HashMap<>(to.list("").stream().collect(toMap(StoredObject::name, StoredObject::size)));
         this.progress = progress;
     }
 
@@ -67,6 +69,7 @@ public final class BackupCopier {
                 verifyExistingObject(object, findExpectedDigest(backup, object));
             } else {
                 bytes += copy(object, findExpectedDigest(backup, object)).size();
+                destinationSizes.put(object.stored().name(), object.stored().size());
                 objects++;
             }
         }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,7 +94,8 @@ public final class BackupFinder {
                 .filter(backup -> !backup.parts().isEmpty())
                 .filter(backup -> choice.name().equals(backup.name())
                         || choice.name().equals(backup.name().withoutRevision()))
-                .findFirst()
+                .max(Comparator.comparing(Backup::hasCompleteSnapshot)
+                        .thenComparing(Backup::name, BackupName.OLDEST_FIRST))
                 .orElseThrow(() -> new BackupException(
                         "backup " + choice.name().baseName() + " not found in " + store.url(), LIST_HINT));
     }

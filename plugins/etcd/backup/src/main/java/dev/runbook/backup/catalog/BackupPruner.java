@@ -72,12 +72,19 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
             BiConsumer<PruneDecision, List<String>> results)
             throws BackupStoreException {
         boolean refused = false;
+        var remaining = new ArrayList<>(cluster.backups());
         for (var byPolicy : decideWhichBackupsToKeep(policy, Instant.now())) {
             var backup = byPolicy.backup();
             var decision = named.contains(backup.name().baseName())
                     ? new PruneDecision(backup, false, "named by --delete")
                     : byPolicy;
-            var refusals = deletes && !decision.kept() ? deleteBackup(store, backup) : List.<String>of();
+            List<String> refusals = List.of();
+            if (deletes && !decision.kept()) {
+                refusals = deleteBackup(store, backup, remaining);
+                if (refusals.isEmpty()) {
+                    remaining.remove(backup);
+                }
+            }
             refused |= !refusals.isEmpty();
             results.accept(decision, refusals);
         }
@@ -117,9 +124,22 @@ public record BackupPruner(ClusterBackupCatalog cluster) {
      * @return a message for each object that the store refuses to delete because of its retention settings
      */
     public List<String> deleteBackup(BackupStore store, Backup backup) throws BackupStoreException {
+        return deleteBackup(store, backup, cluster.backups());
+    }
+
+    private List<String> deleteBackup(BackupStore store, Backup backup, List<Backup> remaining)
+            throws BackupStoreException {
+        // Backups with the same time share the objects that have no revision. Those are deleted with the last backup.
+        var unshared = new ArrayList<>(backup.objects());
+        for (var other : remaining) {
+            if (other.name().taken().equals(backup.name().taken())
+                    && !other.name().equals(backup.name())) {
+                unshared.removeAll(other.objects());
+            }
+        }
         var retained = new ArrayList<String>();
         boolean keepsChecks = holdsLatestPassedCheckResult(backup);
-        var objects = backup.objects().stream()
+        var objects = unshared.stream()
                 .flatMap(object -> BackupStoreObject.fromStoredObject(object).stream())
                 .filter(object -> object.role() != ObjectType.CHECK || !keepsChecks)
                 .sorted(Comparator.comparing((BackupStoreObject object) -> object.role() != ObjectType.MANIFEST)

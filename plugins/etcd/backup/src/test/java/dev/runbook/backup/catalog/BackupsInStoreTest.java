@@ -81,6 +81,24 @@ class BackupsInStoreTest {
         assertThat(verify(backup).result()).contains("snapshot are intact", "the files of 1 host are intact");
     }
 
+    @Test
+    void keepsObjectsWithoutRevisionWhenPruningInterruptedAttemptWithSameTime() throws Exception {
+        var planned = NEW.withoutRevision();
+        samples.addFiles(planned);
+        samples.publish(SampleBackups.manifest(NEW, samples.putSnapshot(planned), samples.snapshotContent(0)));
+        var complete = store.list("");
+        samples.putSnapshot(NEW.withRevision(NEW.revision() + 1));
+        assertThat(find(new BackupSelector.BackupNameSelector(planned, "db")).name())
+                .isEqualTo(NEW);
+        var cluster = BackupCatalog.read(store, Optional.empty(), NEW.taken())
+                .clusters()
+                .getFirst();
+
+        new BackupPruner(cluster).deleteBackup(store, cluster.backups().getFirst());
+
+        assertThat(store.list("")).isEqualTo(complete);
+    }
+
     /** The manifest is signed with the real ssh-keygen binary. */
     @Test
     void trustsOnlySignedAndUnmodifiedManifest() throws Exception {
