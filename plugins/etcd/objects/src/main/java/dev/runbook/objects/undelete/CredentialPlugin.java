@@ -1,13 +1,17 @@
 package dev.runbook.objects.undelete;
 
+import com.google.common.base.Strings;
 import io.fabric8.kubernetes.api.model.AuthInfo;
+import io.fabric8.kubernetes.api.model.Cluster;
 import io.fabric8.kubernetes.api.model.ExecConfig;
 import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +27,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs the exec credential plugin of a kubeconfig user. The client library's implementation is not used, because it
@@ -36,16 +41,23 @@ final class CredentialPlugin {
 
     private final ExecConfig exec;
     private final Path kubeconfig;
+    private final Cluster cluster;
     private final Map<String, String> inheritedEnvironment;
     private final OutputStream errors;
     private JsonNode credential = MissingNode.getInstance();
     private Instant expiry = Instant.MAX;
 
-    CredentialPlugin(ExecConfig exec, Path kubeconfig, Map<String, String> inheritedEnvironment, OutputStream errors) {
+    CredentialPlugin(
+            ExecConfig exec,
+            Path kubeconfig,
+            Cluster cluster,
+            Map<String, String> inheritedEnvironment,
+            OutputStream errors) {
         this.inheritedEnvironment = inheritedEnvironment;
         this.errors = errors;
         this.exec = exec;
         this.kubeconfig = kubeconfig;
+        this.cluster = cluster;
     }
 
     /**
@@ -54,13 +66,17 @@ final class CredentialPlugin {
      */
     synchronized void configureClientCredentials(AuthInfo user, Config config) throws UndeleteException {
         runPluginCommand();
-        if (credential.has("clientCertificateData")) {
+        if (hasCredential("clientCertificateData")) {
             user.setClientCertificateData(encodePemAsBase64(credential.path("clientCertificateData")));
             user.setClientKeyData(encodePemAsBase64(credential.path("clientKeyData")));
         }
-        if (credential.has("token")) {
+        if (hasCredential("token")) {
             config.setOauthTokenProvider(this::getToken);
         }
+    }
+
+    private boolean hasCredential(String field) {
+        return !credential.path(field).asString("").isEmpty();
     }
 
     private static String encodePemAsBase64(JsonNode pem) {
@@ -85,11 +101,6 @@ final class CredentialPlugin {
                         ? kubeconfig.toAbsolutePath().resolveSibling(executable).toString()
                         : executable);
         Kubeconfig.streamOrEmpty(exec.getArgs()).forEach(argument -> command.addArgument(argument, false));
-        var request = JsonMapper.shared()
-                .createObjectNode()
-                .put("apiVersion", exec.getApiVersion())
-                .put("kind", "ExecCredential");
-        request.putObject("spec").put("interactive", false);
         var output = new ByteArrayOutputStream();
         var executor = DefaultExecutor.builder()
                 .setExecuteStreamHandler(new PumpStreamHandler(output, errors))
@@ -99,7 +110,7 @@ final class CredentialPlugin {
             var environment = new HashMap<>(inheritedEnvironment);
             Kubeconfig.streamOrEmpty(exec.getEnv())
                     .forEach(variable -> environment.put(variable.getName(), variable.getValue()));
-            environment.put("KUBERNETES_EXEC_INFO", request.toString());
+            environment.put("KUBERNETES_EXEC_INFO", createRequest().toString());
             executor.execute(command, environment);
             credential = JsonMapper.shared().readTree(output.toByteArray()).path("status");
             expiry = credential.hasNonNull("expirationTimestamp")
@@ -111,9 +122,38 @@ final class CredentialPlugin {
             // Omit the JSON parser's error message, because it can contain the credential.
             throw createPluginException(describePlugin() + " did not print a valid ExecCredential");
         }
-        if (!credential.has("token") && !credential.has("clientCertificateData")) {
+        if (!hasCredential("token") && !hasCredential("clientCertificateData")) {
             throw createPluginException(describePlugin() + " printed neither a token nor a certificate");
         }
+    }
+
+    private JsonNode createRequest() throws IOException {
+        var request = JsonMapper.shared()
+                .createObjectNode()
+                .put("apiVersion", exec.getApiVersion())
+                .put("kind", "ExecCredential");
+        var spec = request.putObject("spec").put("interactive", false);
+        if (Boolean.TRUE.equals(exec.getProvideClusterInfo())) {
+            spec.set("cluster", createClusterInfo());
+        }
+        return request;
+    }
+
+    /** Returns the {@code Cluster} of client.authentication.k8s.io, which has most fields of a kubeconfig's cluster. */
+    private JsonNode createClusterInfo() throws IOException {
+        var info = JsonMapper.shared().readValue(Serialization.asJson(cluster), ObjectNode.class);
+        for (var extension : info.path("extensions")) {
+            if (extension.path("name").asString("").equals("client.authentication.k8s.io/exec")) {
+                info.set("config", extension.get("extension"));
+            }
+        }
+        if (!Strings.isNullOrEmpty(cluster.getCertificateAuthority())) {
+            var pem = Files.readAllBytes(Path.of(cluster.getCertificateAuthority()));
+            info.put("certificate-authority-data", Base64.getEncoder().encodeToString(pem));
+        }
+        info.remove("certificate-authority");
+        info.remove("extensions");
+        return info;
     }
 
     private String describePlugin() {

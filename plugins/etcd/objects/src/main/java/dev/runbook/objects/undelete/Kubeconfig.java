@@ -1,6 +1,7 @@
 package dev.runbook.objects.undelete;
 
 import io.fabric8.kubernetes.api.model.AuthInfo;
+import io.fabric8.kubernetes.api.model.Cluster;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.internal.KubeConfigUtils;
 import java.io.IOException;
@@ -56,13 +57,11 @@ public record Kubeconfig(
                         "the kubeconfig has no context named " + name,
                         "run `kubectl config get-contexts` to list the contexts"))
                 .getContext();
-        if (files.values().stream()
-                .flatMap(parsed -> streamOrEmpty(parsed.getClusters()))
-                .noneMatch(cluster -> Objects.equals(cluster.getName(), selected.getCluster()))) {
-            throw new UndeleteException(
-                    "the kubeconfig does not define the cluster of context " + name,
-                    "run `kubectl config view` to check the kubeconfig");
-        }
+        var cluster = findCluster(files, selected.getCluster())
+                .orElseThrow(() -> new UndeleteException(
+                        "the kubeconfig does not define the cluster of context " + name,
+                        "run `kubectl config view` to check the kubeconfig"));
+        var proxy = ApiServerProxy.select(cluster, environment);
 
         var config = Config.empty();
         for (var entry : files.entrySet()) {
@@ -70,16 +69,34 @@ public record Kubeconfig(
                     .filter(each -> Objects.equals(each.getName(), selected.getUser()) && each.getUser() != null)
                     .findFirst();
             if (user.isPresent()) {
-                configureUser(user.get().getUser(), entry.getKey(), config);
+                configureUser(user.get().getUser(), entry.getKey(), cluster, config);
                 break;
             }
         }
         KubeConfigUtils.merge(config, name, files.values().toArray(io.fabric8.kubernetes.api.model.Config[]::new));
-        // The library would use an http:// proxy only for an http:// server.
-        if (config.getHttpsProxy() == null) {
-            config.setHttpsProxy(config.getHttpProxy());
-        }
+        config.setHttpProxy(proxy.orElse(null));
+        config.setHttpsProxy(proxy.orElse(null));
         return config;
+    }
+
+    /** Returns the first definition of a cluster, with an absolute path to its CA file. */
+    private static Optional<Cluster> findCluster(Map<Path, io.fabric8.kubernetes.api.model.Config> files, String name) {
+        for (var entry : files.entrySet()) {
+            for (var named : streamOrEmpty(entry.getValue().getClusters()).toList()) {
+                var cluster = named.getCluster();
+                if (cluster != null && Objects.equals(named.getName(), name)) {
+                    var authority = cluster.getCertificateAuthority();
+                    if (authority != null && !authority.isEmpty()) {
+                        cluster.setCertificateAuthority(entry.getKey()
+                                .toAbsolutePath()
+                                .resolveSibling(authority)
+                                .toString());
+                    }
+                    return Optional.of(cluster);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private List<Path> listDefaultFiles() {
@@ -104,7 +121,8 @@ public record Kubeconfig(
     }
 
     /** Applies the kubeconfig user settings that the client library ignores or handles differently from kubectl. */
-    private void configureUser(AuthInfo user, Path kubeconfig, Config config) throws UndeleteException {
+    private void configureUser(AuthInfo user, Path kubeconfig, Cluster cluster, Config config)
+            throws UndeleteException {
         if (user.getAs() != null) {
             config.setImpersonateUsername(user.getAs());
             config.setImpersonateGroups(streamOrEmpty(user.getAsGroups()).toArray(String[]::new));
@@ -124,7 +142,7 @@ public record Kubeconfig(
             }
         }
         if (user.getExec() != null) {
-            new CredentialPlugin(user.getExec(), kubeconfig, environment, pluginErrors)
+            new CredentialPlugin(user.getExec(), kubeconfig, cluster, environment, pluginErrors)
                     .configureClientCredentials(user, config);
             user.setExec(null);
         }

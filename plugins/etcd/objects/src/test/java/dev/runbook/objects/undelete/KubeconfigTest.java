@@ -15,6 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 
 class KubeconfigTest {
     private static final String CONTEXTS = """
@@ -84,6 +88,65 @@ class KubeconfigTest {
         assertThatThrownBy(() -> loadWithPlugin("echo 'session expired' >&2; exit 1"))
                 .hasMessageContaining("the credential plugin sh");
         assertThat(pluginErrors.toString(StandardCharsets.UTF_8)).isEqualTo("session expired\n");
+    }
+
+    @Test
+    void describesClusterToCredentialPluginThatAsksForIt() throws IOException {
+        Files.writeString(directory.resolve("ca.crt"), "pem");
+        var plugin = Files.writeString(directory.resolve("plugin"), """
+            echo "$KUBERNETES_EXEC_INFO" >&2
+            echo '{"status": {"token": "a"}}'
+            """);
+
+        loadCluster(
+                "server: 'https://prod.invalid', certificate-authority: ca.crt,"
+                        + " extensions: [{name: client.authentication.k8s.io/exec, extension: {audience: prod}}]",
+                "exec: {command: sh, args: ['" + plugin + "'], provideClusterInfo: true}",
+                Map.of());
+
+        assertThat(JsonMapper.shared().readTree(pluginErrors.toByteArray()).at("/spec/cluster"))
+                .isEqualTo(JsonMapper.shared().readTree("""
+                    {"server": "https://prod.invalid", "certificate-authority-data": "cGVt", "config": {"audience": "prod"}}
+                    """));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | api.prod.invalid | od.invalid, .api.prod.invalid, prod.invalid:443, 10.0.0.0/8, a:b
+            true  | 192.0.2.1        | 10.0.0.0/8, fd00::/8
+            false | api.prod.invalid | other, PROD.invalid:6443
+            false | api.prod.invalid | *.invalid
+            false | api.prod.invalid | *
+            false | 10.1.2.3         | 10.0.0.0/8
+            false | [fd00::1]        | fd00::/8
+            false | 127.0.0.1        | other
+            """)
+    void usesProxyOfEnvironmentUnlessServerIsExcluded(boolean proxied, String host, String excluded)
+            throws IOException {
+        var config = loadCluster(
+                "server: 'https://" + host + ":6443'",
+                "",
+                Map.of("https_proxy", "proxy.invalid", "NO_PROXY", excluded));
+
+        assertThat(config.getHttpsProxy()).isEqualTo(proxied ? "http://proxy.invalid:80" : null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"socks5://proxy:1080", "https://proxy", "http://me:hunter2@proxy", "http://me:hunter2 @proxy"})
+    void rejectsUnsupportedProxy(String url) {
+        assertThatThrownBy(() -> loadCluster("server: 'https://prod.invalid', proxy-url: '" + url + "'", "", Map.of()))
+                .hasMessageContaining("only http://HOST:PORT")
+                .hasMessageNotContaining("hunter2");
+    }
+
+    private Config loadCluster(String cluster, String user, Map<String, String> environment) throws IOException {
+        var file = Files.writeString(directory.resolve("kubeconfig"), """
+            contexts: [{name: prod, context: {cluster: prod, user: admin}}]
+            clusters: [{name: prod, cluster: {%s}}]
+            users: [{name: admin, user: {%s}}]
+            """.formatted(cluster, user));
+        return new Kubeconfig(Optional.of(file), Optional.of("prod"), environment, pluginErrors).load();
     }
 
     private Config loadWithPlugin(String script) throws IOException {
