@@ -19,8 +19,9 @@ rb_open_batch() { # run epoch session batch action-to-keep seconds
     if rb_holds_lock "$1" "$2"; then
         { read -r rb_entry <"$rb_run/session"; } 2>/dev/null || rb_entry=
         printf '%s\n' "$rb_session" 1<>"$rb_run/session"
-        # An earlier connection may have been lost during a transfer.
-        [ "$rb_entry" = "$rb_session" ] || rb_kill_receivers
+        # An earlier connection may have been lost during a transfer. The first connection of a run skips the search,
+        # which would block if an unrelated process had a file on a hung mount open.
+        if [ "$rb_entry" != "$rb_session" ] && { [ "$rb_epoch" != 1 ] || [ "$rb_entry" != - ]; }; then rb_kill_receivers; fi
         if ! { command exec 9>>"$rb_run/inflight"; } || ! rb_await_older_shell "$5" "$6"; then
             rb_send_message blocked "an earlier action of run $1 is still running on this host"
             return 0
