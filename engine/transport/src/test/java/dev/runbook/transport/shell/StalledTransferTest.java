@@ -83,7 +83,9 @@ class StalledTransferTest {
                 var target = open("target", NEVER)) {
             var action = prepare(stall);
             var result = CompletableFuture.supplyAsync(() -> execute(target, action));
-            TestWaits.waitUntil(Duration.ofMinutes(1), () -> Files.exists(directory.resolve("hanging")));
+            TestWaits.waitUntil(
+                    Duration.ofMinutes(1),
+                    () -> directory.resolve("hanging").toFile().length() > 0);
 
             target.cancel();
 
@@ -98,9 +100,11 @@ class StalledTransferTest {
 
     /** A receiver that outlived its transfer would write the file after the rollback has removed it. */
     private void assertReceiverHasEnded(Stall stall) throws Exception {
-        var hanging = directory.resolve("hanging");
-        if ((stall == Stall.UPLOAD || stall == Stall.RELAY_TARGET) && Files.exists(hanging)) {
-            var workingDirectory = Path.of("/proc", Files.readString(hanging).strip(), "cwd");
+        if (stall != Stall.UPLOAD && stall != Stall.RELAY_TARGET) {
+            return;
+        }
+        for (var process : Files.readAllLines(directory.resolve("hanging"))) {
+            var workingDirectory = Path.of("/proc", process, "cwd");
             TestWaits.waitUntil(Duration.ofSeconds(30), () -> !Files.exists(workingDirectory));
         }
     }
@@ -123,13 +127,14 @@ class StalledTransferTest {
             content[index] = (byte) random.nextInt(4);
         }
         var file = Files.write(directory.resolve("file"), content);
-        var program = Files.writeString(
-                directory.resolve(stall.host).resolve(stall.program), """
+        // The program creates no file, because a sender has a low priority and may start only while the test cleans up.
+        var hanging = Files.createFile(directory.resolve("hanging"));
+        var program = Files.writeString(directory.resolve(stall.host).resolve(stall.program), """
             #!/bin/sh
             case "$*" in *bs=1048576* | -dcq | '-1 -c') ;; *) PATH=${PATH#*:} exec "${0##*/}" "$@" ;; esac
-            echo $$ >%1$s.new && mv %1$s.new %1$s
+            echo $$ | PATH=${PATH#*:} dd of=%1$s conv=nocreat,notrunc oflag=append status=none
             while [ -e %1$s ]; do sleep 0.2; done
-            """.formatted(directory.resolve("hanging")));
+            """.formatted(hanging));
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
         var copy = Files.createDirectory(directory.resolve("runbook-r1")).resolve("copy");
         return switch (stall) {

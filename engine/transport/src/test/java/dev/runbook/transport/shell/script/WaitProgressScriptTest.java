@@ -48,12 +48,15 @@ class WaitProgressScriptTest {
     @Test
     void reportsProgressOnlyOnChangeAndAtMostEveryTwoSeconds() throws Exception {
         var process = start("sh", """
+            rb_read_uptime() { rb_uptime=$now; }
+            now=100
             rb_report_progress one
             rb_report_progress one
+            now=101
             rb_report_progress two
             rb_report_progress_now three
             rb_report_progress_now three
-            sleep 2.1
+            now=103
             rb_report_progress four
             rb_report_progress_now "$(printf '%0600d' 0)"
             """);

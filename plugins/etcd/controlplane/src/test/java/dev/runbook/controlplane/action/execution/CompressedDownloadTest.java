@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests database downloads from hosts that have zstd, only gzip, or neither. */
 @Tag("root")
-@Timeout(30)
+@Timeout(300)
 class CompressedDownloadTest extends HiddenCommandsTestBase {
 
     @ParameterizedTest
@@ -40,7 +40,8 @@ class CompressedDownloadTest extends HiddenCommandsTestBase {
         var access = new EtcdConnectionConfig("127.0.0.1", 1, Optional.empty());
         var target = directory.resolve("come");
         try (var node = openNode(hiddenCommands, "/dev/null", new DatabaseFileDialer())) {
-            var stream = new StreamSnapshot(access, Optional.of(database), target, Duration.ofSeconds(20));
+            // The host compresses at the lowest priority, which gets less than 1% of a busy CPU.
+            var stream = new StreamSnapshot(access, Optional.of(database), target, Duration.ofMinutes(4));
             assertThat(execute(node, stream)).isInstanceOf(ActionResult.SuccessResult.class);
         }
         assertThat(target).hasBinaryContent(bytes);
