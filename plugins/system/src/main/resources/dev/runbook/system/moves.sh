@@ -47,7 +47,9 @@ system_record_move() ( # record
     [ -f "$1/moving" ] || return 0
     IFS=$system_tab read -r system_path rb_record system_parent <"$1/moving"
     rb_read_holding_record
-    for system_moved in "$rb_record.files/original" "$rb_holding/original"; do
+    # On a file system without private directories, the record names the location (see rb_displace_path).
+    if ! rb_read_path_record || [ "$rb_extra" = - ]; then rb_extra=$rb_holding/original; fi
+    for system_moved in "$rb_record.files/original" "$rb_extra"; do
         rb_exists "$system_moved" || continue
         printf '%s\t%s\t%s\n' "$system_path" "$system_moved" "$system_parent" >>"$1/moves"
         sync "$1/moves"
