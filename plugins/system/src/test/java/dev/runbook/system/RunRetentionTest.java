@@ -36,6 +36,7 @@ class RunRetentionTest {
     private Path directory;
 
     private Path work;
+    private String header = "hosts: all\nsteps:";
     private Clock clock = Clock.systemUTC();
     private final List<Problem> problems = new ArrayList<>();
 
@@ -66,8 +67,7 @@ class RunRetentionTest {
     private RunResult apply(String state, String... steps) throws Exception {
         var request = createRequest(state);
         Files.writeString(
-                request.runbook(),
-                ("hosts: all\nsteps:\n  - " + String.join("\n  - ", steps)).replace("WORK", work.toString()));
+                request.runbook(), (header + "\n  - " + String.join("\n  - ", steps)).replace("WORK", work.toString()));
         var engine = createEngine(state);
         return execute(engine, engine.plan(request, problems::addAll));
     }
@@ -206,6 +206,23 @@ class RunRetentionTest {
                 .filteredOn(path -> path.endsWith("original"))
                 .singleElement()
                 .satisfies(path -> assertThat(path).hasContent("data"));
+    }
+
+    @Test
+    void expiresRunsThatEndAtCommandWithoutUndoButKeepsTheirChanges() throws Exception {
+        header = "- hosts: all\n  gather_facts: false\n  tasks:";
+        var steps =
+                new String[] {"copy: {dest: WORK/file, content: new}", "command: touch WORK/mark", "command: /bin/false"
+                };
+        var changed = apply("state", steps);
+        var oldest = apply("state", steps);
+
+        repeat(steps);
+
+        assertThat(findPathsOf(oldest)).isEmpty();
+        assertThat(work.resolve("file")).hasContent("new");
+        revert(changed);
+        assertThat(work.resolve("file")).hasContent("original");
     }
 
     @Test
