@@ -1,9 +1,11 @@
 package dev.runbook.cli.inventory;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.runner.InventoryHostConnector;
+import dev.runbook.runner.PlanListener;
 import dev.runbook.runner.UsageException;
 import dev.runbook.transport.NodeSet;
 import java.nio.file.Path;
@@ -17,7 +19,17 @@ public record InventoryConnectionFactory(Terminal terminal, List<Path> inventori
     public InventoryHostConnector hosts() {
         var nodes = new CliHostConnector(connections);
         var request = nodes.attachPasswordProviders(RunbookTargetOptions.buildInventoryRequest(inventories));
-        return new InventoryHostConnector(request, nodes, terminal::printProblems);
+        return new InventoryHostConnector(request, nodes, new PlanListener() {
+            @Override
+            public void onProblems(List<Problem> problems) {
+                terminal.printProblems(problems);
+            }
+
+            @Override
+            public void onNotice(String text) {
+                terminal.printNote(text);
+            }
+        });
     }
 
     public Optional<NodeSet> openHostConnections(Collection<String> names) throws UsageException {

@@ -69,11 +69,15 @@ abstract sealed class AbstractRunRecoveryCommand implements Callable<Integer>
                 selection.files);
         var code = switch (engine.takeOver(request, new RecoveryPrinter(terminal, options.assumeYes()))) {
             case TakeoverResult.AvailableRun(var run) -> {
-                Invocation.installDefaultInventories(run.startEvent().call().inventories());
-                yield finishRun(
-                        new RunRecoveryWorkflow(
-                                terminal, engine, connections, run.completeInventories(hosts.request()), confirmed),
-                        run);
+                try {
+                    Invocation.installDefaultInventories(run.startEvent().call().inventories());
+                    yield finishRun(
+                            new RunRecoveryWorkflow(
+                                    terminal, engine, connections, run.completeInventories(hosts.request()), confirmed),
+                            run);
+                } finally {
+                    run.releaseDirectoryLock();
+                }
             }
             case TakeoverResult.CancelledTakeover() -> ExitCode.BAD_INPUT;
             case TakeoverResult.RefusedTakeover() -> ExitCode.PREFLIGHT;

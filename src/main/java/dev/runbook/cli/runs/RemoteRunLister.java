@@ -13,6 +13,7 @@ import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.UnsupportedJournalException;
+import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,12 +27,21 @@ record RemoteRunLister(Terminal terminal, InventoryConnectionFactory hosts) {
             return ExitCode.BAD_INPUT;
         }
         try (var fleet = opened.get()) {
-            var runs = fleet.node(host).listRuns();
-            for (var run : runs.reversed()) {
-                printRun(fleet, host, run);
+            var openedWithSudo = hosts.hosts().openWithSudoWhereNeeded(fleet);
+            if (openedWithSudo.isEmpty()) {
+                return ExitCode.BAD_INPUT;
             }
-            if (runs.isEmpty()) {
-                terminal.println("No runs found on " + host + ".");
+            try (var withSudo = openedWithSudo.get()) {
+                int count = printRuns(fleet, host);
+                if (withSudo.nodes().isEmpty()) {
+                    fleet.node(host).requireAccessToRuns(Node.NO_RUN);
+                } else {
+                    count += printRuns(withSudo, host);
+                    withSudo.node(host).requireAccessToRuns(Node.NO_RUN);
+                }
+                if (count == 0) {
+                    terminal.println("No runs found on " + host + ".");
+                }
             }
             return ExitCode.DONE;
         } catch (NodeUnreachableException e) {
@@ -42,6 +52,15 @@ record RemoteRunLister(Terminal terminal, InventoryConnectionFactory hosts) {
                     e.advice() + ", or specify another host of the run")));
             return ExitCode.PREFLIGHT;
         }
+    }
+
+    /** Prints the runs that a connection can read, and returns their number. */
+    private int printRuns(NodeSet fleet, String host) throws NodeUnreachableException {
+        var runs = fleet.node(host).listRuns();
+        for (var run : runs.reversed()) {
+            printRun(fleet, host, run);
+        }
+        return runs.size();
     }
 
     private void printRun(NodeSet fleet, String host, String run) throws NodeUnreachableException {
@@ -87,6 +106,10 @@ record RemoteRunLister(Terminal terminal, InventoryConnectionFactory hosts) {
                                 ? RunHistoryFormatter.renderSummary(run, committed ? "committed" : "ended", events)
                                         + (journal.records().isEmpty() ? " (the run made no changes on this host)" : "")
                                 : RunHistoryFormatter.renderSummary(run, events));
+        if (holder.isPresent() && events.isEmpty()) {
+            terminal.println("  the run holds the host lock. If its process is no longer running, run "
+                    + SuggestedCommand.of("unlock").withInventory().inBackticks());
+        }
         if (holder.isPresent() && !events.isEmpty()) {
             var inventories = hosts.inventories().stream().map(String::valueOf).toList();
             terminal.println("  the host has been locked by " + holder.get().owner() + " since "

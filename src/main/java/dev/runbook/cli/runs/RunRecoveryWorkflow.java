@@ -81,18 +81,19 @@ record RunRecoveryWorkflow(
                             : "Run " + run.runId() + " has already been rolled back.");
         }
         var successor = engine.store().findSupersedingRun(run.runId());
-        var pending = PendingRollbackHostFinder.findHostsToRollBack(run.state());
+        var pending = PendingRollbackHostFinder.findHostsWithChanges(run.state());
         var hosts = String.join(
                 ", ",
                 successor.isPresent() && !pending.isEmpty()
                         ? pending
                         : run.startEvent().hosts());
-        successor.ifPresent(later ->
-                terminal.println("The cluster that existed before run " + run.runId() + " is gone, because run " + later
-                        + " has since restored the cluster without " + hosts + ". The files and data on "
-                        + hosts
-                        + " will be rolled back without waiting for any service to become ready. A member that"
-                        + " starts with this data will have no leader."));
+        successor.ifPresent(
+                later -> terminal.println(
+                        "The cluster that existed before run " + run.runId() + " is gone, because run " + later
+                                + " has since restored the cluster without " + hosts + ". The files and data on "
+                                + hosts
+                                + " will be rolled back without waiting for any service to become ready. A member that"
+                                + " starts with this data is not part of the new cluster, so keep it stopped until it rejoins."));
         return confirmAndExecute(
                 run,
                 run.state().canCommandStopRollback()
@@ -107,7 +108,7 @@ record RunRecoveryWorkflow(
                                         + ".")
                                 .orElse("Roll back run " + run.runId() + " on " + hosts + "?"),
                 (fleet, view) -> engine.rollBack(run, fleet, decisions, view),
-                (view, result) -> view.printRollbackResult(result, successor.isPresent()));
+                (view, result) -> view.printRollbackResult(result, false));
     }
 
     private ExitCode confirmAndExecute(
@@ -129,7 +130,10 @@ record RunRecoveryWorkflow(
             var result = operation.execute(fleet, view);
             new DecryptedFileCleaner(engine.store(), engine.clock())
                     .removeUnusedRunFiles(run.runId(), terminal::printNote);
-            var code = showResult.apply(view, result);
+            // The engine may have learned only from the hosts that the run is superseded.
+            var code = engine.store().findSupersedingRun(run.runId()).isPresent()
+                    ? view.printRollbackResult(result, true)
+                    : showResult.apply(view, result);
             view.showRevertCommand(result, engine.catalog());
             return code;
         }

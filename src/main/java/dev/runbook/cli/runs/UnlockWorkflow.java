@@ -11,18 +11,20 @@ import dev.runbook.runner.UnlockPlan;
 import dev.runbook.runner.UsageException;
 import dev.runbook.transport.NodeSet;
 import java.util.HashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
 /** Shows the host locks of other processes, asks for confirmation, and has the engine release the locks. */
-record UnlockWorkflow(Terminal terminal, Engine engine, NodeSet fleet) {
+record UnlockWorkflow(Terminal terminal, Engine engine, NodeSet fleet, NodeSet withSudo) {
 
     ExitCode unlock(boolean assumeYes, boolean force) throws UsageException {
-        var plan = engine.planUnlock(fleet);
+        var plan = engine.planUnlock(fleet, withSudo);
         var unreachable = plan.unreachable();
         var held = plan.locks();
-        held.forEach((host, lock) -> {
+        var hosts = held.stream().map(UnlockPlan.HeldLock::host).distinct().toList();
+        held.forEach(lock -> {
+            var host = lock.host();
             var holder = lock.holder();
             terminal.emitJson(
                     new RunJsonOutput.Lock(host, holder.run(), holder.owner(), holder.since(), lock.connected()));
@@ -45,11 +47,8 @@ record UnlockWorkflow(Terminal terminal, Engine engine, NodeSet fleet) {
                     "No locks were released. To give up the run and leave the members as they are, pass --force.");
             return ExitCode.BAD_INPUT;
         }
-        var runs = held.values().stream()
-                .map(lock -> lock.holder().run())
-                .distinct()
-                .toList();
-        var question = "Release the locks on " + String.join(", ", held.keySet()) + "? The changes made by run "
+        var runs = held.stream().map(lock -> lock.holder().run()).distinct().toList();
+        var question = "Release the locks on " + String.join(", ", hosts) + "? The changes made by run "
                 + String.join(" and ", runs)
                 + " will remain on the hosts. To finish the run instead, use `runbook resume`, or `runbook rollback`"
                 + " if it has not committed.";
@@ -60,14 +59,15 @@ record UnlockWorkflow(Terminal terminal, Engine engine, NodeSet fleet) {
         var failed = engine.unlock(plan, force);
         failed.forEach(terminal::printNote);
         if (failed.isEmpty()) {
-            terminal.println("Released the locks on " + String.join(", ", held.keySet()) + ".");
+            terminal.println("Released the locks on " + String.join(", ", hosts) + ".");
         }
         return failed.isEmpty() && unreachable.isEmpty() ? ExitCode.DONE : ExitCode.PREFLIGHT;
     }
 
-    private void reportUnfinishedChanges(Map<String, UnlockPlan.HeldLock> held) {
+    private void reportUnfinishedChanges(List<UnlockPlan.HeldLock> held) {
         var reported = new HashSet<String>();
-        held.forEach((host, lock) -> lock.unfinishedChange().ifPresent(plan -> {
+        held.forEach(lock -> lock.unfinishedChange().ifPresent(plan -> {
+            var host = lock.host();
             var run = lock.holder().run();
             if (!reported.add(run)) {
                 return;
@@ -78,7 +78,7 @@ record UnlockWorkflow(Terminal terminal, Engine engine, NodeSet fleet) {
                     + SuggestedCommand.formatFromNodeOptions(host) + "`.");
             // Each host stores only its own actions.
             var replaced = new TreeMap<>(ReplacedDataFinder.findReplacedData(plan));
-            held.values().stream()
+            held.stream()
                     .filter(other -> other.holder().run().equals(run))
                     .flatMap(other -> other.unfinishedChange().stream())
                     .forEach(part -> replaced.putAll(ReplacedDataFinder.findReplacedData(part)));
@@ -94,13 +94,12 @@ record UnlockWorkflow(Terminal terminal, Engine engine, NodeSet fleet) {
     private String describeNoLocksFound(Set<String> unreachable) {
         var unreachableNames = String.join(", ", unreachable);
         if (unreachable.size() == fleet.nodes().size()) {
-            return "Could not determine whether any host is locked, because all hosts are unreachable: "
-                    + unreachableNames + ".";
+            return "Could not determine whether any host is locked, because no lock could be read: " + unreachableNames
+                    + ".";
         }
         return unreachable.isEmpty()
                 ? "No host is locked."
-                : "No reachable host is locked. The lock status of these unreachable hosts is unknown: "
-                        + unreachableNames + ".";
+                : "Could not read the lock on " + unreachableNames + ". The other hosts are not locked.";
     }
 
     private static String describeLock(String host, UnlockPlan.HeldLock lock) {

@@ -203,7 +203,7 @@ class RunLockTest {
         }
         var unlock = program().run("unlock", "-i", inventory.toString()).expect(ExitCode.PREFLIGHT);
         assertThat(unlock.stdout())
-                .contains("Could not determine whether any host is locked, because all hosts are unreachable: node2.");
+                .contains("Could not determine whether any host is locked, because no lock could be read: node2.");
     }
 
     @Test

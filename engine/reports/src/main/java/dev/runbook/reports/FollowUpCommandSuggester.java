@@ -2,6 +2,7 @@ package dev.runbook.reports;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.runtime.execute.RevertScheduler;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.JournalFile;
@@ -177,7 +178,13 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
         return findEffectOfRevertCommand().orElseThrow();
     }
 
-    private static List<FollowUp> suggestSkippingUnreachableHosts(RunOutcome.ManualInterventionOutcome stuck) {
+    /** Returns whether a run with {@code --unreachable} gets the locks, which requires that every reachable host is rolled back. */
+    public boolean canNewRunTakeOver(RunOutcome.ManualInterventionOutcome stuck) {
+        return stuck.unreachable()
+                .containsAll(PendingRollbackHostFinder.findHostsWithChanges(JournalFile.replayEvents(events)));
+    }
+
+    private List<FollowUp> suggestSkippingUnreachableHosts(RunOutcome.ManualInterventionOutcome stuck) {
         var hosts = stuck.unresolvedActions().stream()
                 .map(RunOutcome.UnresolvedAction::host)
                 .filter(stuck.unreachable()::contains)
@@ -186,8 +193,15 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
         if (hosts.isEmpty()) {
             return List.of();
         }
+        if (!canNewRunTakeOver(stuck)) {
+            return List.of(new FollowUp(
+                    "if the rollback still cannot finish without " + hosts,
+                    SuggestedCommand.of("unlock", "--force").withInventory(),
+                    "to give up the run, and undo its remaining changes yourself"));
+        }
         return List.of(new FollowUp(
-                "if you cannot bring " + hosts + " back online, repeat the original command with --unreachable",
+                "if you cannot bring " + hosts
+                        + " back online, repeat the original command on this machine with --unreachable",
                 SuggestedCommand.of("apply", "...", "--unreachable", hosts),
                 "to skip the unreachable hosts"));
     }

@@ -5,6 +5,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.text.Secrets;
 import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.runtime.execute.LaterRunGuard;
 import dev.runbook.runtime.execute.RunCancellationSignal;
 import dev.runbook.runtime.execute.RunExecutor;
 import dev.runbook.runtime.execute.RunOutcome;
@@ -155,13 +156,16 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                     RunState.initial(),
                     superseded::canReleaseLock,
                     listener::confirm);
+            executor.setLocalJournalCheck(store::hasJournalOf);
             var outcome = lock.adjustForTakeover(executor.applyPlan(
                     plan, prepared.call(), new PreApplyDriftCheck(catalog, prepared, time, listener)));
+            var unfinishedRuns =
+                    events.isEmpty() ? List.<String>of() : superseded.recordEndOf(PreviousRun.of(run, events));
             return new RunResult(
                     run,
                     outcome,
                     executor.lockedHosts(),
-                    outcome instanceof RunOutcome.SuccessOutcome ? superseded.markSupersededBy(run) : List.of());
+                    outcome instanceof RunOutcome.SuccessOutcome ? unfinishedRuns : List.of());
         }
     }
 
@@ -204,9 +208,13 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         }
     }
 
-    /** Finds out which runs have locked the given hosts. Changes nothing. */
-    public UnlockPlan planUnlock(NodeSet fleet) {
-        return new HostUnlocker(fleet).plan();
+    /**
+     * Finds out which runs have locked the given hosts. Changes nothing.
+     *
+     * @param fleets the connections, optionally followed by those from {@link InventoryHostConnector#openWithSudoWhereNeeded}
+     */
+    public UnlockPlan planUnlock(NodeSet... fleets) {
+        return HostUnlocker.plan(List.of(fleets));
     }
 
     /**
@@ -219,7 +227,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         if (plan.requiresForce() && !force) {
             throw new UsageException("no locks were released, because a run is still active or has stopped a member");
         }
-        return new HostUnlocker(plan.fleet()).releaseLocks(plan.locks());
+        return HostUnlocker.releaseLocks(plan.locks());
     }
 
     /** Releases the host locks that {@link #takeOver} has acquired, if this process does not continue the run. */
@@ -290,8 +298,11 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                     + " cannot be resumed or rolled back because it was simulated, and its simulated hosts no"
                     + " longer exist");
         }
-        return new InventoryHostConnector(run.completeInventories(inventory), connector, listener)
-                .open(run.startEvent().hosts());
+        var hosts = new InventoryHostConnector(run.completeInventories(inventory), connector, listener);
+        // A run that was refused may have no files on its hosts, so their absence is no reason to try sudo.
+        return run.hasEnded() && run.state().plan().isEmpty()
+                ? hosts.open(run.startEvent().hosts())
+                : hosts.openForRun(run.runId(), run.startEvent().hosts());
     }
 
     /**
@@ -303,7 +314,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
     public RunResult resume(
             PreviousRun run, NodeSet fleet, List<UnknownOutcomeAction.UserDecision> decisions, RunListener listener)
             throws UsageException, IOException {
-        if (store.findSupersedingRun(run.runId()).isPresent()) {
+        if (isSuperseded(run, fleet, listener)) {
             return rollBack(run, fleet, decisions, listener);
         }
         run.requireResumable();
@@ -326,9 +337,24 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         // The journal records which command stopped the run. Nobody repeats that command, so it has no options.
         var command = SuggestedCommand.of("rollback", run.runId()).format(SuggestedCommand.Invocation.NONE);
         var cause = new RunEvent.StopCause.StopRequested("`" + command + "`");
-        return store.findSupersedingRun(run.runId()).isPresent()
+        return isSuperseded(run, fleet, listener)
                 ? continueRun(run, fleet, listener, executor -> executor.rollBackSupersededRun(cause))
                 : continueRun(run, fleet, listener, executor -> executor.rollBack(cause, decisions));
+    }
+
+    /** Also queries the hosts, because another controller may have executed the later run. */
+    private boolean isSuperseded(PreviousRun run, NodeSet fleet, RunListener listener) throws IOException {
+        if (store.findSupersedingRun(run.runId()).isPresent()) {
+            return true;
+        }
+        var later = new LaterRunGuard(fleet, run.runId(), run.state()).findSupersedingRun();
+        if (later.isPresent()) {
+            store.markSuperseded(run.runId(), later.get());
+            listener.onNotice(
+                    "Run " + later.get()
+                            + " has since restored the cluster without some hosts. Their files and data are rolled back, but their services are not started.");
+        }
+        return later.isPresent();
     }
 
     private RunResult continueRun(
@@ -393,6 +419,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                         run.state(),
                         store::hasEnded,
                         listener::confirm);
+                executor.setLocalJournalCheck(store::hasJournalOf);
                 store.findUntrustedPlanDigest(id).ifPresent(executor::requireStoredPlan);
                 var outcome = lock.adjustForTakeover(operation.apply(executor));
                 return new RunResult(id, outcome, executor.lockedHosts(), List.of());

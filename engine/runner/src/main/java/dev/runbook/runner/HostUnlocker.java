@@ -4,65 +4,74 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.runner.UnlockPlan.HeldLock;
 import dev.runbook.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.runtime.journal.RunPlan;
+import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** Finds and releases the host locks of other processes. */
-record HostUnlocker(NodeSet fleet) {
-    /** A placeholder run ID that matches no run, for reading only the lock holder from a host's journal. */
-    private static final String NO_RUN = "none";
+final class HostUnlocker {
+    private HostUnlocker() {}
 
-    UnlockPlan plan() {
+    /** Reads the locks. Of several connections to one host, the last must have the most privileges. */
+    static UnlockPlan plan(List<NodeSet> fleets) {
+        var mostPrivileged = new HashMap<String, Node>();
+        var nodes = new ArrayList<Node>();
+        for (var fleet : fleets) {
+            mostPrivileged.putAll(fleet.nodes());
+            nodes.addAll(fleet.nodes().values());
+        }
         var unreachable = new ConcurrentSkipListMap<String, String>();
-        var held = new LinkedHashMap<String, HeldLock>();
-        NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
-                    try {
-                        var journal = fleet.node(host).readJournal(NO_RUN);
-                        var holder = journal.holder().orElse(null);
-                        return holder == null
-                                ? Optional.<HeldLock>empty()
-                                : Optional.of(new HeldLock(
-                                        holder, journal.connected(), findUnfinishedChange(host, holder.run())));
-                    } catch (NodeUnreachableException e) {
-                        unreachable.put(host, e.formatMessageWithHost(host) + "; " + e.advice());
-                        return Optional.<HeldLock>empty();
-                    }
-                })
-                .forEach((host, found) -> found.ifPresent(lock -> held.put(host, lock)));
-        return new UnlockPlan(fleet, held, unreachable);
+        var found = NodeSet.runInParallel(nodes, node -> {
+            Optional<HeldLock> lock = Optional.empty();
+            try {
+                lock = readLock(node);
+                if (node.equals(mostPrivileged.get(node.name()))) {
+                    node.requireAccessToRuns(Node.NO_RUN);
+                }
+            } catch (NodeUnreachableException e) {
+                unreachable.put(node.name(), e.formatMessageWithHost(node.name()) + "; " + e.advice());
+            }
+            return lock;
+        });
+        return new UnlockPlan(found.values().stream().flatMap(Optional::stream).toList(), unreachable);
     }
 
-    private Optional<RunPlan> findUnfinishedChange(String host, String run) throws NodeUnreachableException {
-        var journal = fleet.node(host).readJournal(run);
+    private static Optional<HeldLock> readLock(Node node) throws NodeUnreachableException {
+        var journal = node.readJournal(Node.NO_RUN);
+        var holder = journal.holder().orElse(null);
+        return holder == null
+                ? Optional.empty()
+                : Optional.of(
+                        new HeldLock(node, holder, journal.connected(), findUnfinishedChange(node, holder.run())));
+    }
+
+    private static Optional<RunPlan> findUnfinishedChange(Node node, String run) throws NodeUnreachableException {
+        var journal = node.readJournal(run);
         try {
-            return RunOwnershipTransfer.readStoredPlan(fleet.node(host), run)
+            return RunOwnershipTransfer.readStoredPlan(node, run)
                     .map(stored -> stored.planned().plan())
-                    .filter(plan -> RunOwnershipTransfer.hasInterruptedMember(plan, host, journal));
+                    .filter(plan -> RunOwnershipTransfer.hasInterruptedMember(plan, node.name(), journal));
         } catch (IOException e) {
             // Nothing can continue a run from an unreadable plan, so releasing the lock is the only way forward.
             return Optional.empty();
         }
     }
 
-    List<String> releaseLocks(Map<String, HeldLock> held) {
+    static List<String> releaseLocks(List<HeldLock> held) {
         var failed = new ArrayList<String>();
-        NodeSet.runInParallel(held.keySet(), host -> {
+        NodeSet.runInParallel(held, lock -> {
                     try {
                         // Release the lock only if its holder is unchanged, because another runbook process may have
                         // locked the host since.
-                        fleet.node(host)
-                                .releaseLock(Optional.ofNullable(held.get(host))
-                                        .orElseThrow()
-                                        .holder());
+                        lock.node().releaseLock(lock.holder());
                         return Optional.<String>empty();
                     } catch (NodeUnreachableException e) {
-                        return Optional.of(e.formatMessageWithHost(host) + "; " + e.advice());
+                        return Optional.of(e.formatMessageWithHost(lock.host()) + "; " + e.advice());
                     }
                 })
                 .forEach((_, error) -> error.ifPresent(failed::add));

@@ -1,13 +1,19 @@
 package dev.runbook.runner;
 
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
+import dev.runbook.formats.ssh.HostConnectionConfig;
+import dev.runbook.formats.ssh.HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation;
 import dev.runbook.inventory.Inventory;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoader;
+import dev.runbook.playbooks.Playbooks;
+import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +29,85 @@ public record InventoryHostConnector(RunbookLoadRequest request, HostConnector c
      * reports the problem and returns empty.
      */
     public Optional<NodeSet> open(Collection<String> names) throws UsageException {
+        var hosts = findHosts(names);
+        return hosts.isEmpty() ? Optional.empty() : openNodes(hosts.get());
+    }
+
+    /**
+     * Prepares connections like {@link #open}, as the user that has the files of a run on each host. The inventory does not show whether the run
+     * used sudo, because {@code become} can also come from a playbook or from the command line.
+     */
+    public Optional<NodeSet> openForRun(String run, Collection<String> names) throws UsageException {
+        var hosts = findHosts(names);
+        var opened = hosts.isEmpty() ? Optional.<NodeSet>empty() : openNodes(hosts.get());
+        if (opened.isEmpty()) {
+            return opened;
+        }
+        var withSudo = findHostsThatNeedSudo(hosts.orElseThrow(), opened.get(), run);
+        if (withSudo.isEmpty()) {
+            return opened;
+        }
+        // Hosts that send files to each other must be opened together.
+        opened.get().close();
+        var all = new LinkedHashMap<String, InventoryHost>();
+        hosts.orElseThrow().forEach(host -> all.put(host.name(), host));
+        withSudo.forEach(host -> all.put(host.name(), host));
+        return openNodes(List.copyOf(all.values()));
+    }
+
+    /**
+     * Prepares a second connection, with sudo, to each host on which the given connection may miss a lock or a run. Returns empty after errors in the sudo settings were reported.
+     */
+    public Optional<NodeSet> openWithSudoWhereNeeded(NodeSet fleet) throws UsageException {
+        var hosts = RunbookLoader.loadInventory(request)
+                .inventory()
+                .findHosts(fleet.nodes().keySet());
+        var withSudo = findHostsThatNeedSudo(hosts, fleet, Node.NO_RUN);
+        return withSudo.isEmpty() ? Optional.of(new NodeSet(new LinkedHashMap<>())) : openNodes(withSudo);
+    }
+
+    /** Returns the hosts with the settings that a task with {@code become} gives them. */
+    private List<InventoryHost> findHostsThatNeedSudo(List<InventoryHost> hosts, NodeSet fleet, String run) {
+        var candidates = hosts.stream()
+                .filter(InventoryHostConnector::canGainAccessWithSudo)
+                .toList();
+        var names = new ArrayList<String>();
+        NodeSet.runInParallel(candidates, host -> mayMissRun(fleet.node(host.name()), run))
+                .forEach((host, needsSudo) -> {
+                    if (needsSudo) {
+                        names.add(host.name());
+                    }
+                });
+        if (names.isEmpty()) {
+            return List.of();
+        }
+        listener.onNotice("Using sudo on " + String.join(", ", names)
+                + ", because the login user cannot read the lock and the runs of root.");
+        return RunbookLoader.loadInventory(request.with(Playbooks.ESCALATION))
+                .inventory()
+                .findHosts(names);
+    }
+
+    private static boolean canGainAccessWithSudo(InventoryHost host) {
+        return switch (host.connection()) {
+            case HostConnectionConfig.SshConnection ssh ->
+                ssh.become() instanceof NoPrivilegeEscalation && !ssh.user().equals("root");
+            case HostConnectionConfig.LocalConnection local ->
+                local.become() instanceof NoPrivilegeEscalation && !host.isImplicitLocalhost();
+            case HostConnectionConfig.SimulatedConnection _ -> false;
+        };
+    }
+
+    private static boolean mayMissRun(Node node, String run) {
+        try {
+            return node.findInaccessibleRunDirectory(run).isPresent();
+        } catch (NodeUnreachableException e) {
+            // The caller's first request to this host reports the error.
+            return false;
+        }
+    }
+
+    private Optional<List<InventoryHost>> findHosts(Collection<String> names) throws UsageException {
         var inventory = loadInventory();
         if (inventory.isEmpty()) {
             return Optional.empty();
@@ -40,7 +125,7 @@ public record InventoryHostConnector(RunbookLoadRequest request, HostConnector c
             listener.onProblems(unknown);
             return Optional.empty();
         }
-        return openNodes(inventory.get().findHosts(names));
+        return Optional.of(inventory.get().findHosts(names));
     }
 
     /** Prepares connections to all hosts of the inventory. */

@@ -238,6 +238,13 @@ public final class PreviousRun {
         return claim;
     }
 
+    /** Releases the lock on the local run directory that a takeover has acquired, if the lock is still held. */
+    public void releaseDirectoryLock() throws IOException {
+        if (lock.isPresent()) {
+            lock.get().close();
+        }
+    }
+
     Optional<RunLock> lock() {
         return lock;
     }

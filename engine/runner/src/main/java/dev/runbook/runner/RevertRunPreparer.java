@@ -43,7 +43,8 @@ record RevertRunPreparer(Engine engine, PreviousRun earlier, RunbookLoadRequest 
         if (problems.stream().anyMatch(Problem::isError)) {
             return new PlanResult.InvalidInput(problems);
         }
-        var fleet = new InventoryHostConnector(request, engine.connector(), listener).open(hosts);
+        var fleet =
+                new InventoryHostConnector(request, engine.connector(), listener).openForRun(earlier.runId(), hosts);
         return fleet.isEmpty()
                 ? new PlanResult.InvalidInput(List.of())
                 : PlanPreparer.runPhaseAndDisconnectOnFailure(

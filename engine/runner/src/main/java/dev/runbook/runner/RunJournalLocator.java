@@ -21,6 +21,7 @@ import dev.runbook.runtime.journal.UnsupportedJournalException;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,6 +115,19 @@ final class RunJournalLocator {
         if (request.takeoverHost().isPresent()) {
             return takeOverFromNode(request.takeoverHost().get(), stopProcessExecutingRun(run));
         }
+        if (!Files.exists(store.journalPath(run))) {
+            var command = switch (request.purpose()) {
+                case RESUME -> "resume";
+                case ROLLBACK -> "rollback";
+                case REVERT -> "revert";
+            };
+            throw new UsageException("run " + run + " not found on this machine; use "
+                    + SuggestedCommand.of("runs").inBackticks()
+                    + " to list local runs. If another machine started the run, use "
+                    + SuggestedCommand.of(command, run, "--from-node", "HOST")
+                            .withInventory()
+                            .inBackticks() + " with any host of the run");
+        }
         if (!completePlanUnlessRunIsActive(run)
                 && request.trustedPlanDigest().isPresent()
                 && !request.trustedPlanDigest().equals(findRequiredTrustToken(engine.findRun(run)))) {
@@ -150,7 +164,7 @@ final class RunJournalLocator {
         }
         try (var fleet = new InventoryHostConnector(
                         run.completeInventories(request.inventory()), engine.connector(), listener)
-                .open(run.startEvent().hosts())
+                .openForRun(run.runId(), run.startEvent().hosts())
                 .orElseThrow(() -> new LookupAbortedException(new TakeoverResult.CancelledTakeover()))) {
             var stored = collectStoredPlan(fleet, missing.planSha256()).orElse(null);
             if (stored == null) {
@@ -450,7 +464,7 @@ final class RunJournalLocator {
 
     private NodeSet openHostConnections(List<String> names) throws UsageException, IOException, LookupAbortedException {
         return new InventoryHostConnector(request.inventory(), engine.connector(), listener)
-                .open(names)
+                .openForRun(request.run(), names)
                 .orElseThrow(() -> new LookupAbortedException(new TakeoverResult.CancelledTakeover()));
     }
 
@@ -512,6 +526,7 @@ final class RunJournalLocator {
                 var _ = listener.onWaitingForHosts(fleet)) {
             var found = RunOwnershipTransfer.readStoredPlan(fleet.node(host), run);
             if (found.isEmpty()) {
+                fleet.node(host).requireAccessToRuns(run);
                 throw new UsageException(host + " has no plan for run " + run + "; use "
                         + SuggestedCommand.of("runs", "--from-node", host)
                                 .withInventory()

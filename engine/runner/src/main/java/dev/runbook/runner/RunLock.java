@@ -184,6 +184,10 @@ public final class RunLock implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (!open) {
+            // Another process may hold the lock by now.
+            return;
+        }
         open = false;
         try {
             Files.deleteIfExists(directory.resolve("controller"));

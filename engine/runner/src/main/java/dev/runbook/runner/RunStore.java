@@ -321,6 +321,16 @@ public record RunStore(Path directory) {
         }
     }
 
+    /** Returns whether the run that holds a host lock can be continued from a local journal. */
+    boolean hasJournalOf(NodeLockRequest holder) {
+        try {
+            return !readEventsOfLockHolder(holder).isEmpty();
+        } catch (UsageException e) {
+            // A run with an unreadable journal must be taken over from its hosts.
+            return false;
+        }
+    }
+
     /**
      * Returns the journal events of the run that holds a host lock. The list is empty if the run has no local journal,
      * or if another process has since taken over the run without updating that journal.

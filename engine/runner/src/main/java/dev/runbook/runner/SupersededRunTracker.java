@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * Tracks earlier runs whose rollback is unfinished only on hosts that are down. A new run that excludes those hosts
- * takes over the locks on the remaining hosts. Once the new run succeeds, the earlier run is superseded, because its
+ * takes over the locks on the remaining hosts. Once the new run commits, the earlier run is superseded, because its
  * cluster has been replaced.
  */
 final class SupersededRunTracker {
@@ -45,17 +45,21 @@ final class SupersededRunTracker {
             return !events.isEmpty()
                     && events.getLast() instanceof RunEvent.RunEnded
                     && state.phase() == RunState.RunPhase.BACKWARD
-                    && downHosts.containsAll(PendingRollbackHostFinder.findHostsToRollBack(state));
+                    && downHosts.containsAll(PendingRollbackHostFinder.findHostsWithChanges(state));
         } catch (UsageException e) {
             // If the journal is unreadable, the unfinished hosts cannot be determined, so keep the lock.
             return false;
         }
     }
 
-    /** Marks the earlier runs as superseded by the given successful run, and returns their IDs. */
-    List<String> markSupersededBy(String run) throws IOException {
-        for (var earlier : found) {
-            store.markSuperseded(earlier, run);
+    /**
+     * Returns the IDs of the earlier runs whose locks the given run has taken over. Marks them as superseded only if that run is committed, because a backup or a playbook replaces no cluster.
+     */
+    List<String> recordEndOf(PreviousRun run) throws IOException {
+        if (run.isCommitted()) {
+            for (var earlier : found) {
+                store.markSuperseded(earlier, run.runId());
+            }
         }
         return List.copyOf(found);
     }

@@ -17,6 +17,8 @@ import java.util.Optional;
  * may call its methods, except for {@link #cancel}. While no batch is executed, several threads may read from the host.
  */
 public interface Node extends HostConnection, AutoCloseable {
+    /** An ID that no run has, for requests that concern the host rather than a run. */
+    String NO_RUN = "none";
 
     /** Returns the clock of the simulation that this host belongs to, or empty for a real host. */
     default Optional<Clock> findVirtualClock() {
@@ -103,6 +105,26 @@ public interface Node extends HostConnection, AutoCloseable {
 
     /** Returns the IDs of the runs that have a directory on this host, in the order in which they first locked it. */
     List<String> listRuns() throws NodeUnreachableException;
+
+    /**
+     * Returns the directory with the lock and the runs of root, if the directory exists and the user of this connection cannot use it.
+     * The other methods then see only the user's own lock and runs.
+     *
+     * @param run the run that the caller looks for, or {@link #NO_RUN}. The result is empty if the user's own directory has that run.
+     */
+    default Optional<String> findInaccessibleRunDirectory(String run) throws NodeUnreachableException {
+        return Optional.empty();
+    }
+
+    /** Throws if {@link #findInaccessibleRunDirectory} finds a directory. Call this method before reporting that a lock or a run does not exist. */
+    default void requireAccessToRuns(String run) throws NodeUnreachableException {
+        var directory = findInaccessibleRunDirectory(run);
+        if (directory.isPresent()) {
+            throw new NodeUnreachableException(
+                    name() + ": cannot read the lock and the runs in " + directory.get(),
+                    "log in as root, or set `ansible_become: true` without `ansible_become_user` for " + name());
+        }
+    }
 
     /**
      * Lists the directories that a finished run has left on this host, including the run's own directory. A simulated

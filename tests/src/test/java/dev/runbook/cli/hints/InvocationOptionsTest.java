@@ -68,6 +68,6 @@ class InvocationOptionsTest {
     void addsInventoryAndConnectionOptionsToHintInError() {
         assertThat(shell.runFailing("runbook resume 20260101-000000-abcd " + OPTIONS)
                         .stderr())
-                .contains("`runbook runs --from-node HOST " + OPTIONS + "`");
+                .contains("`runbook resume 20260101-000000-abcd --from-node HOST " + OPTIONS + "`");
     }
 }

@@ -255,7 +255,9 @@ public record ReportSummary(
         var next = new ArrayList<Recommendation>();
         next.add(new Recommendation(
                 "Fix the problems listed below, then continue the rollback:", SuggestedCommand.of("resume", run)));
-        if (!down.isEmpty()) {
+        boolean isNewRunRefused = data.outcome().orElse(null) instanceof RunOutcome.ManualInterventionOutcome stuck
+                && !new FollowUpCommandSuggester(run, data.events()).canNewRunTakeOver(stuck);
+        if (!down.isEmpty() && !isNewRunRefused) {
             next.add(new Recommendation(
                     "To proceed without " + String.join(", ", down) + " if the connection cannot be restored:",
                     SuggestedCommand.of("apply", "...", "--unreachable", String.join(",", down))));

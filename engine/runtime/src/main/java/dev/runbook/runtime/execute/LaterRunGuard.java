@@ -3,14 +3,17 @@ package dev.runbook.runtime.execute;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
@@ -29,6 +32,49 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
         return NodeSet.runInParallel(hosts, host -> findConflict(host, isRollback)).values().stream()
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    /**
+     * Returns a later run that has started a new cluster without the hosts on which the rollback of this run is unfinished. Starting their old members could result in two clusters.
+     */
+    public Optional<String> findSupersedingRun() {
+        if (state.phase() != RunState.RunPhase.BACKWARD
+                || state.plan().filter(LaterRunGuard::startsCluster).isEmpty()) {
+            return Optional.empty();
+        }
+        var unfinished = PendingRollbackHostFinder.findHostsWithChanges(state);
+        var finished = new ArrayList<>(fleet.nodes().keySet());
+        finished.removeAll(unfinished);
+        return ReachableHosts.query(finished, host -> findRunThatStartedClusterWithout(unfinished, host))
+                .values()
+                .stream()
+                .findFirst();
+    }
+
+    private Optional<String> findRunThatStartedClusterWithout(Set<String> excluded, String host)
+            throws NodeUnreachableException {
+        var node = fleet.node(host);
+        for (var later : listLaterRuns(host)) {
+            if (!RunOwnershipTransfer.hasCommitRecord(node.readJournal(later))) {
+                continue;
+            }
+            try {
+                var stored = RunOwnershipTransfer.readStoredPlan(node, later).orElse(null);
+                if (stored != null
+                        && startsCluster(stored.planned().plan())
+                        && (excluded.isEmpty() || !stored.began().hosts().containsAll(excluded))) {
+                    return Optional.of(later);
+                }
+            } catch (IOException e) {
+                // The committed run may have been a restore, so the old members must stay stopped.
+                return Optional.of(later);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean startsCluster(RunPlan plan) {
+        return plan.steps().stream().anyMatch(step -> step.roles().contains(StepExecutionRole.STARTS_MEMBERS));
     }
 
     /** Returns whether a host confirms that the given later run prevents even a rollback of this run. */

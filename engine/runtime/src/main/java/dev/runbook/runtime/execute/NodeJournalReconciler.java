@@ -204,15 +204,19 @@ final class NodeJournalReconciler {
 
     /**
      * Returns UNDONE if the host's journal shows that the action was undone. A host runs undo actions one at a time, so
-     * the start of one undo action implies that all earlier ones have completed.
+     * the start of one undo action implies that all earlier ones have completed, unless they were postponed.
      */
     private static Optional<ActionStatus> detectCompletedUndo(
             List<Action> actions, int index, int step, NodeJournal journal) {
-        var last = StepRollbackActions.listAllPossibleUndoActions(actions).stream()
+        var undos = StepRollbackActions.listAllPossibleUndoActions(actions);
+        boolean isInOrder = !journal.hasEntryWithText(UndoPostponement.JOURNAL_NOTE)
+                || !UndoPostponement.STARTS_AND_WAITS.postpones(undos, index);
+        var last = undos.stream()
                 .filter(item -> item.index() == index)
                 .map(item -> ActionSequenceNumbers.computeUndoSequenceNumber(step, item.number()))
                 .reduce((_, next) -> next);
-        return last.filter(number -> hasRollbackMovedPastAction(journal, step, number) || hasCompleted(journal, number))
+        return last.filter(number -> (isInOrder && hasRollbackMovedPastAction(journal, step, number))
+                        || hasCompleted(journal, number))
                 .map(_ -> ActionStatus.UNDONE);
     }
 

@@ -6,17 +6,32 @@ import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Finds the hosts that still have actions to undo, or may have some. */
 public final class PendingRollbackHostFinder {
     private PendingRollbackHostFinder() {}
 
     public static Set<String> findHostsToRollBack(RunState state) {
+        return findHosts(state, StepRollbackActions::hasAnythingToUndo);
+    }
+
+    /** Returns the hosts that have more to undo than starting their services and waiting for them. A new run may take over the other hosts. */
+    public static Set<String> findHostsWithChanges(RunState state) {
+        return findHosts(
+                state,
+                actions -> actions.irreversible().isPresent()
+                        || !UndoPostponement.STARTS_AND_WAITS
+                                .selectImmediate(actions.undos())
+                                .isEmpty());
+    }
+
+    private static Set<String> findHosts(RunState state, Predicate<StepRollbackActions> isPending) {
         var hosts = new TreeSet<String>();
         DeferredRestartSelector.listStepsToUndo(state)
                 .values()
                 .forEach(step -> step.actions().keySet().stream()
-                        .filter(host -> StepRollbackActions.of(step, host).hasAnythingToUndo())
+                        .filter(host -> isPending.test(StepRollbackActions.of(step, host)))
                         .forEach(hosts::add));
         // In a retry, every host records the start of each step, so no host can be ahead of the others.
         state.plan()

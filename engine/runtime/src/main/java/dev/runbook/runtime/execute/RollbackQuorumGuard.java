@@ -1,6 +1,7 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.StepState;
 import java.util.Set;
 
@@ -11,6 +12,22 @@ import java.util.Set;
  */
 final class RollbackQuorumGuard {
     private RollbackQuorumGuard() {}
+
+    /** Returns whether a plan stops a cluster of which some members are reachable, but too few for a quorum. */
+    static boolean isOnlyMinorityReachable(RunPlan plan, Set<String> unreachable) {
+        for (var step : plan.steps()) {
+            if (step.roles().contains(StepExecutionRole.STOPS_MEMBERS)) {
+                var members = step.actions().keySet().stream()
+                        .filter(host -> !step.actionsOn(host).isEmpty())
+                        .toList();
+                long lost = members.stream().filter(unreachable::contains).count();
+                if (lost < members.size() && 2 * lost >= members.size()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
 
     /**
      * Returns whether the restored members may still have quorum. This is assumed if half or more of the members

@@ -11,6 +11,7 @@ import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.RunState.ActionStatus;
 import dev.runbook.runtime.journal.StepState;
 import dev.runbook.transport.ActionBatch;
+import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeSet;
 import java.time.Clock;
 import java.time.Duration;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  * hosts before the preceding step, except as {@link #listUndoOrder} describes.
  * If an undo fails on a host, the rollback stops on that host, because the
  * preconditions of the remaining undo actions may not hold. The other hosts continue unless {@link RollbackQuorumGuard}
- * prevents it.
+ * prevents it. See also {@link UndoPostponement}.
  */
 final class RollbackRunner {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
@@ -48,10 +49,14 @@ final class RollbackRunner {
     private final RunEventRecorder log;
     private final Clock clock;
     private final RunCancellationSignal interrupt;
+    private final NodeLockRequest claim;
     private final String run;
     private final long epoch;
     private final boolean superseded;
     private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
+
+    /** The hosts that have responded with a failure. They are not lost, although a repeated rollback skips them. */
+    private final Set<String> failed = new HashSet<>();
 
     /**
      * Creates a rollback runner. If {@code superseded} is true, a later run has replaced the original cluster, so its
@@ -62,16 +67,16 @@ final class RollbackRunner {
             RunEventRecorder log,
             Clock clock,
             RunCancellationSignal interrupt,
-            String run,
-            long epoch,
+            NodeLockRequest claim,
             boolean superseded) {
         this.superseded = superseded;
         this.fleet = fleet;
         this.log = log;
         this.clock = clock;
         this.interrupt = interrupt;
-        this.run = run;
-        this.epoch = epoch;
+        this.claim = claim;
+        this.run = claim.run();
+        this.epoch = claim.epoch();
     }
 
     /**
@@ -115,30 +120,56 @@ final class RollbackRunner {
             // No health check can foresee the reboot, so it is not safe to undo anything on the other hosts either.
             return new RollbackResult(unresolved, unreachable, false);
         }
+        boolean mayRestoredMembersServe = false;
         for (var entry : listUndoOrder(state)) {
             if (isStopRequested()) {
                 return new RollbackResult(unresolved, unreachable, false);
             }
             var step = entry.step();
+            var postponement = choosePostponement(state, mayRestoredMembersServe);
             var hosts = entry.hosts().stream()
                     .filter(host ->
                             !unresolved.containsKey(host) && fleet.nodes().containsKey(host))
                     .filter(host -> StepRollbackActions.of(step, host).hasAnythingToUndo())
                     .toList();
+            if (postponement == UndoPostponement.STARTS_AND_WAITS
+                    && hosts.stream()
+                            .anyMatch(host -> UndoPostponement.mayStartServiceAnyway(
+                                    StepRollbackActions.of(step, host).undos()))) {
+                return new RollbackResult(unresolved, unreachable, false);
+            }
             if (!hosts.isEmpty()) {
                 log.write(new RunEvent.StepUndoBegan(clock.instant(), entry.number(), hosts));
             }
-            Map<String, Optional<RunOutcome.UnresolvedAction>> results =
-                    hosts.stream().anyMatch(host -> restartsService(step, host))
-                            ? undoOneHostAtATime(entry.number(), step, hosts)
-                            : NodeSet.runInParallel(hosts, host -> undoOnHost(entry.number(), step, host));
+            Map<String, Optional<RunOutcome.UnresolvedAction>> results = hosts.stream()
+                            .anyMatch(host -> restartsService(step, host))
+                    ? undoOneHostAtATime(entry.number(), step, hosts, postponement)
+                    : NodeSet.runInParallel(hosts, host -> undoOnHost(entry.number(), step, host, postponement));
             results.forEach((host, leftover) -> leftover.ifPresent(reason -> unresolved.put(host, reason)));
-            if (results.size() < hosts.size()
-                    || RollbackQuorumGuard.canRestoredMembersFormQuorum(step, unresolved.keySet())) {
+            unresolved.keySet().stream()
+                    .filter(host -> !unreachable.contains(host))
+                    .forEach(failed::add);
+            mayRestoredMembersServe |=
+                    !superseded && RollbackQuorumGuard.canRestoredMembersFormQuorum(step, unresolved.keySet());
+            if (results.size() < hosts.size() || (mayRestoredMembersServe && !isOnlyMinorityReachable(state))) {
                 return new RollbackResult(unresolved, unreachable, false);
             }
         }
         return new RollbackResult(unresolved, unreachable, true);
+    }
+
+    private UndoPostponement choosePostponement(RunState state, boolean mayRestoredMembersServe) {
+        if (mayRestoredMembersServe) {
+            return UndoPostponement.STARTS_AND_WAITS;
+        }
+        return isOnlyMinorityReachable(state) ? UndoPostponement.WAITS : UndoPostponement.NOTHING;
+    }
+
+    private boolean isOnlyMinorityReachable(RunState state) {
+        var lost = new HashSet<>(unreachable);
+        lost.removeAll(failed);
+        return state.plan().isPresent()
+                && RollbackQuorumGuard.isOnlyMinorityReachable(state.plan().get(), lost);
     }
 
     private record StepUndo(int number, StepState step, List<String> hosts) {}
@@ -222,7 +253,7 @@ final class RollbackRunner {
      * other instance can safely be stopped until that service is running again.
      */
     private Map<String, Optional<RunOutcome.UnresolvedAction>> undoOneHostAtATime(
-            int number, StepState step, List<String> hosts) {
+            int number, StepState step, List<String> hosts, UndoPostponement postponement) {
         var results = new LinkedHashMap<String, Optional<RunOutcome.UnresolvedAction>>();
         var remaining = new ArrayList<>(hosts);
         while (!remaining.isEmpty() && !isStopRequested()) {
@@ -233,7 +264,7 @@ final class RollbackRunner {
                     .findFirst()
                     .orElse(remaining.getFirst());
             remaining.remove(next);
-            results.put(next, undoOnHost(number, step, next));
+            results.put(next, undoOnHost(number, step, next, postponement));
         }
         return results;
     }
@@ -246,10 +277,21 @@ final class RollbackRunner {
         return interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW;
     }
 
-    private Optional<RunOutcome.UnresolvedAction> undoOnHost(int number, StepState step, String host) {
+    private Optional<RunOutcome.UnresolvedAction> undoOnHost(
+            int number, StepState step, String host, UndoPostponement postponement) {
         var undos = StepRollbackActions.of(step, host);
-        var leftover = executeUndoActions(
-                number, step, host, superseded ? skipServiceStarts(number, host, undos) : undos.undos());
+        var immediate =
+                superseded ? skipServiceStarts(number, host, undos) : postponement.selectImmediate(undos.undos());
+        if (!superseded && immediate.size() < undos.undos().size()) {
+            try {
+                fleet.node(host).appendJournalNote(claim, UndoPostponement.JOURNAL_NOTE);
+            } catch (NodeUnreachableException e) {
+                unreachable.add(host);
+                return Optional.of(toUnresolvedAction(
+                        step, host, undos.undos().getFirst(), OperationFailure.of(e.formatMessageWithoutHost(host))));
+            }
+        }
+        var leftover = executeUndoActions(number, step, host, immediate);
         return leftover.or(() -> undos.irreversible()
                 .map(impossible -> new RunOutcome.UnresolvedAction(
                         host,

@@ -94,6 +94,11 @@ public final class RunExecutor {
         locks.requireStoredPlan(sha256);
     }
 
+    /** Sets the test of whether this controller has the current journal of a lock's run. Otherwise, the hint for that lock suggests a takeover. */
+    public void setLocalJournalCheck(Predicate<NodeLockRequest> hasLocalJournal) {
+        locks.setLocalJournalCheck(hasLocalJournal);
+    }
+
     /** Verifies that the hosts still match the plan. Runs with the locks held, immediately before the first action. */
     @FunctionalInterface
     public interface PlanValidityCheck {
@@ -349,7 +354,14 @@ public final class RunExecutor {
                 || (required == HostReachabilityPolicy.ANY_HOST
                         && lockResult.unavailable().size() < fleet.nodes().size());
         if (!lockResult.rejected().isEmpty() || !hasEnoughHosts) {
-            return leaveRunUnfinished(new RunOutcome.NotStartedOutcome(lockResult.allFailures()));
+            boolean canRollBack = lockResult.rejected().isEmpty()
+                    && lockResult.unavailable().size() < fleet.nodes().size();
+            return leaveRunUnfinished(new RunOutcome.NotStartedOutcome(
+                    canRollBack
+                            ? lockResult.unavailable().stream()
+                                    .map(this::addRollbackHint)
+                                    .toList()
+                            : lockResult.allFailures()));
         }
         var journals = locks.readJournals();
         var newer = locks.findHostsWithNewerEpoch(journals);
@@ -376,6 +388,16 @@ public final class RunExecutor {
                 : finishRun(outcome);
     }
 
+    private RunOutcome.UnresolvedAction addRollbackHint(RunOutcome.UnresolvedAction unavailable) {
+        return new RunOutcome.UnresolvedAction(
+                unavailable.host(),
+                unavailable.step(),
+                unavailable.action(),
+                OperationFailure.of(unavailable.failure().summary()
+                        + ". The run needs every host to continue. To roll back the other hosts instead, run "
+                        + SuggestedCommand.of("rollback", claim.run()).inBackticks()));
+    }
+
     private List<String> findHostsAheadOfJournal(NodeJournalReconciler nodeJournals) {
         return switch (log.state().phase()) {
             case FORWARD, COMMITTING -> nodeJournals.findHostsAheadOf(log.state(), endRequested);
@@ -388,10 +410,15 @@ public final class RunExecutor {
     /** A committed run is exempt, because it releases its locks on purpose and has no other way to finish. */
     private List<RunOutcome.UnresolvedAction> findConflictsWithLaterRuns(Set<String> hosts) {
         var phase = log.state().phase();
-        return superseded || phase == RunState.RunPhase.COMMITTED
+        var checked = new LinkedHashSet<>(hosts);
+        if (superseded) {
+            // The rollback changes only the hosts that were down. Such a host may have rejoined the cluster since.
+            checked.retainAll(PendingRollbackHostFinder.findHostsWithChanges(log.state()));
+        }
+        return phase == RunState.RunPhase.COMMITTED
                 ? List.of()
                 : new LaterRunGuard(fleet, claim.run(), log.state())
-                        .findConflicts(hosts, endRequested || phase == RunState.RunPhase.BACKWARD);
+                        .findConflicts(checked, endRequested || phase == RunState.RunPhase.BACKWARD);
     }
 
     /** Ends a process that refuses to continue a run. The run stays in the state in which the process found it. */
@@ -461,7 +488,7 @@ public final class RunExecutor {
             // Ignore unreachable hosts here, because the rollback reports them.
             var _ = locks.appendNoteOnAllHosts(ReconstructedJournal.ROLLBACK_NOTE);
         }
-        var rollback = new RollbackRunner(fleet, log, clock, interrupt, claim.run(), claim.epoch(), superseded);
+        var rollback = new RollbackRunner(fleet, log, clock, interrupt, claim, superseded);
         var result = rollback.run(log.state(), locks.lockFailuresByHost());
         var reconnectedHosts = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
                 ? Set.<String>of()

@@ -31,6 +31,7 @@ final class RunLockManager {
     private final Set<String> locked = new ConcurrentSkipListSet<>();
     private volatile Optional<String> requiredPlanDigest = Optional.empty();
     private volatile Predicate<String> lacksActions = _ -> false;
+    private volatile Predicate<NodeLockRequest> hasLocalJournal = _ -> false;
 
     RunLockManager(NodeSet fleet, NodeLockRequest claim) {
         this(fleet, claim, _ -> false);
@@ -55,6 +56,11 @@ final class RunLockManager {
     /** Locks only hosts whose stored plan has the given SHA-256 from now on. */
     void requireStoredPlan(String sha256) {
         requiredPlanDigest = Optional.of(sha256);
+    }
+
+    /** See {@link RunExecutor#setLocalJournalCheck}. */
+    void setLocalJournalCheck(Predicate<NodeLockRequest> check) {
+        hasLocalJournal = check;
     }
 
     /** Treats a host as unavailable from now on if the plan lacks the content of its actions. */
@@ -188,14 +194,21 @@ final class RunLockManager {
             return "if the process that holds the lock is no longer running, repeat this command with `" + fromNode
                     + "`";
         }
+        var prefix = "wait for run " + holder.run() + " to finish. If its process is no longer running, run ";
+        var resume = SuggestedCommand.of("resume", holder.run());
+        var rollback = SuggestedCommand.of("rollback", holder.run());
+        if (!hasLocalJournal.test(holder)) {
+            if (RunOwnershipTransfer.readStoredPlanDigest(fleet, host, holder.run())
+                    .isEmpty()) {
+                // A run stores its plan on every host before it changes anything.
+                return prefix + SuggestedCommand.of("unlock").withInventory().inBackticks();
+            }
+            resume = resume.with("--from-node", host).withInventory();
+            rollback = rollback.with("--from-node", host).withInventory();
+        }
         boolean committed =
                 RunOwnershipTransfer.hasCommitRecord(fleet.node(host).readJournal(holder.run()));
-        return "wait for run " + holder.run() + " to finish. If its process is no longer running, run "
-                + SuggestedCommand.of("resume", holder.run()).inBackticks()
-                + (committed
-                        ? ""
-                        : " or " + SuggestedCommand.of("rollback", holder.run()).inBackticks())
-                + " on the machine that started the run, or on this machine with " + fromNode;
+        return prefix + resume.inBackticks() + (committed ? "" : " or " + rollback.inBackticks());
     }
 
     private static RunOutcome.UnresolvedAction createLockFailure(String host, String reason) {

@@ -2,6 +2,7 @@ package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.journal.HostPlanFile;
 import dev.runbook.runtime.journal.HostPlanFile.StoredPlan;
@@ -303,7 +304,9 @@ public final class RunOwnershipTransfer {
                 OperationFailure.of("all other hosts have the commit record, but this host is unreachable: "
                         + unreachable.failure().summary()
                         + ". Bring the host back online to determine whether the run must be continued or"
-                        + " rolled back"));
+                        + " rolled back. If the host is lost for good, "
+                        + SuggestedCommand.of("unlock").withInventory().inBackticks()
+                        + " gives up the run: its changes stay, and the steps after the commit do not run"));
     }
 
     /** Releases the locks that a finished run may have left, and returns the hosts that may still be locked. */

@@ -162,6 +162,16 @@ record NodeLock(String host, RemoteShellSession shell) {
                 .toList();
     }
 
+    Optional<String> findInaccessibleRunDirectory(String run)
+            throws ShellDisconnectedException, NodeUnreachableException {
+        var directory = callShellFunctionOrThrow(
+                        List.of("rb_print_inaccessible_root", ScriptArguments.validateName(run)),
+                        TIMEOUT,
+                        "failed to look for runs")
+                .decodeOutput();
+        return directory.isEmpty() ? Optional.empty() : Optional.of(directory);
+    }
+
     List<RetainedDirectory> readRetainedDirectories(String function, String run, List<String> directories)
             throws ShellDisconnectedException, NodeUnreachableException {
         var words = new ArrayList<>(List.of(function, ScriptArguments.validateName(run)));

@@ -271,6 +271,11 @@ public final class RemoteShellNode implements Node {
     }
 
     @Override
+    public Optional<String> findInaccessibleRunDirectory(String run) throws NodeUnreachableException {
+        return runWithShell(shell -> new NodeLock(name, shell).findInaccessibleRunDirectory(run));
+    }
+
+    @Override
     public List<RetainedDirectory> listRetainedDirectories(String run, List<String> directories)
             throws NodeUnreachableException {
         return runWithShell(

@@ -21,8 +21,10 @@ import dev.runbook.runner.RunStore;
 import dev.runbook.runner.StopAfterStep;
 import dev.runbook.runner.TakeoverResult;
 import dev.runbook.runner.UsageException;
+import dev.runbook.runtime.execute.PendingRollbackHostFinder;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.RunEvent;
+import dev.runbook.simulation.SimulatedControlPlane;
 import dev.runbook.simulator.SimulatedNode;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
@@ -42,6 +44,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applies shipped runbooks to one simulated cluster, and checks what the engine offers after a failure. */
 @Tag("slow")
@@ -136,7 +140,7 @@ class EtcdRecoveryTest implements RecoveryListener {
 
     private TakeoverResult takeOverWithoutCp3(PlanResult.PreparedPlan plan) throws Exception {
         ((SimulatedNode) plan.fleet().node("cp3")).setReachable(false);
-        var other = new Engine(RunStore.forDirectory(directory.resolve("other")), this::open, engine.clock());
+        var other = createOtherEngine();
         return other.takeOver(
                 new RecoveryRequest(
                         RecoveryRequest.Purpose.REVERT,
@@ -206,7 +210,7 @@ class EtcdRecoveryTest implements RecoveryListener {
     void rollsBackRestoreOnHostThatWasDownDuringTakeover() throws Exception {
         var plan = planRestore();
         var run = applyUntil("start-etcd", plan);
-        var other = new Engine(RunStore.forDirectory(directory.resolve("other")), this::open, engine.clock());
+        var other = createOtherEngine();
         var down = (SimulatedNode) plan.fleet().node("cp3");
 
         down.setReachable(false);
@@ -220,6 +224,65 @@ class EtcdRecoveryTest implements RecoveryListener {
 
         assertThat(rollBack(other, plan.fleet(), run, Optional.empty()))
                 .isInstanceOf(RunOutcome.RolledBackOutcome.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stop-apiserver", "stop-etcd", "start-etcd"})
+    void finishesRollbackOfOnlySurvivorWhenOtherHostsReturn(String lastStep) throws Exception {
+        var plan = planRestore();
+        var run = loseMajorityAndRollBack(plan, lastStep);
+
+        setReachable(true, "cp2", "cp3");
+
+        assertThat(rollBack(createOtherEngine(), plan.fleet(), run, Optional.of("cp1")))
+                .isInstanceOf(RunOutcome.RolledBackOutcome.class);
+        assertThat(nodes.keySet())
+                .allSatisfy(host -> assertThat(listContainers(host)).contains("etcd", "kube-apiserver"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stop-etcd", "start-etcd"})
+    void leavesOnlySurvivorReadyForAnotherRestore(String lastStep) throws Exception {
+        var run = loseMajorityAndRollBack(planRestore(), lastStep);
+        assertThat(PendingRollbackHostFinder.findHostsWithChanges(
+                        engine.findRun(run).state()))
+                .containsOnly("cp2", "cp3");
+
+        var request = createRequest("restore", "snapshot=backup.db", "allow=no-safety-snapshot")
+                .withUnreachableHosts(Optional.of("cp2,cp3"));
+        var second = engine.plan(request, this);
+        assertThat(second).as("%s", output).isInstanceOf(PlanResult.PreparedPlan.class);
+        apply((PlanResult.PreparedPlan) second);
+    }
+
+    private String loseMajorityAndRollBack(PlanResult.PreparedPlan plan, String lastStep) throws Exception {
+        var run = applyUntil(lastStep, plan);
+        setReachable(false, "cp2", "cp3");
+        var stuck = (RunOutcome.ManualInterventionOutcome) rollBack(engine, plan.fleet(), run, Optional.empty());
+        assertThat(stuck.unresolvedActions())
+                .extracting(RunOutcome.UnresolvedAction::host)
+                .containsOnly("cp2", "cp3");
+        if (lastStep.equals("start-etcd")) {
+            assertThat(listContainers("cp1"))
+                    .as("containers while the restored members may have quorum")
+                    .isEmpty();
+        }
+        return run;
+    }
+
+    private Engine createOtherEngine() {
+        return new Engine(RunStore.forDirectory(directory.resolve("other")), this::open, engine.clock());
+    }
+
+    private void setReachable(boolean isReachable, String... hosts) {
+        for (var host : hosts) {
+            ((SimulatedNode) Objects.requireNonNull(nodes.get(host))).setReachable(isReachable);
+        }
+    }
+
+    private List<String> listContainers(String host) {
+        return List.copyOf(SimulatedControlPlane.of((SimulatedNode) Objects.requireNonNull(nodes.get(host)))
+                .runningContainerNames());
     }
 
     private RunOutcome rollBack(Engine other, NodeSet fleet, String run, Optional<String> host) throws Exception {

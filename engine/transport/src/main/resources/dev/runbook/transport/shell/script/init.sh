@@ -27,6 +27,7 @@ if { command : </dev/tty; } 2>/dev/null; then rb_terminal=yes; fi
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin
 export PATH
 rb_shared_root=
+rb_system_root=$rb_root
 [ "$rb_uid" = 0 ] || rb_choose_user_root
 rb_no_copy=unknown
 rb_resets_signals=unknown

@@ -10,6 +10,10 @@ rb_list_runs() {
     stat -c '%.9Y %n' -- "$@" | sort -n | sed 's|^[^ ]* ||; s|/directory$||'
 }
 
+rb_print_inaccessible_root() { # run
+    if rb_may_miss_run "$1"; then printf '%s' "$rb_system_root"; fi
+}
+
 rb_print_journal() { # run
     rb_require_own_root
     if [ -e "$rb_root/lock/owner" ]; then

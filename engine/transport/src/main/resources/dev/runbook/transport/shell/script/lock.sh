@@ -11,6 +11,13 @@ rb_choose_user_root() {
     rb_shared_root=yes
 }
 
+# Succeeds if the configured directory exists, but this user keeps the lock and the runs elsewhere and has no trace of
+# the given run. A run with sudo may then be in the configured directory.
+rb_may_miss_run() { # run
+    [ "$rb_root" != "$rb_system_root" ] && [ -d "$rb_system_root" ] &&
+        [ ! -e "$rb_root/runs/$1" ] && [ ! -e "$rb_root/runs/$1.ended" ]
+}
+
 rb_can_create() { # directory
     rb_directory=$1
     until [ -e "$rb_directory" ]; do rb_find_parent "$rb_directory"; done
@@ -128,6 +135,10 @@ rb_acquire_lock() { # run epoch owner since records [name text]
     if [ -e "$rb_root/runs/$1.ended" ]; then
         rb_print_mark ended
         exit 0
+    fi
+    # Without the records of the run, its rollback would find nothing to undo, and report a success.
+    if [ "$2" != 1 ] && rb_may_miss_run "$1"; then
+        rb_refuse "cannot look for run $1 in $rb_system_root: Permission denied"
     fi
     if rb_acquire_free_lock "$@"; then
         sync "$rb_root" || rb_refuse "failed to sync the lock to disk on this host"

@@ -57,9 +57,6 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     /** Matches the responses of an API server that is running but does not let anonymous clients read /readyz. */
     private static final Pattern ANONYMOUS_REQUEST_REJECTED = Pattern.compile("HTTP/1\\.[01] 40[13]");
 
-    /** A placeholder run ID that matches no run. It is used to query only the holder of the lock. */
-    private static final String NO_RUN = "none";
-
     HostEvidence collect(List<String> peerUrls, LocalRunRecords localRuns, ServiceEvidence services)
             throws NodeUnreachableException {
         var fileSystems = readFileSystems();
@@ -270,7 +267,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     }
 
     private Optional<HostEvidence.HeldLock> readLock(LocalRunRecords localRuns) throws NodeUnreachableException {
-        var holder = node().readJournal(NO_RUN).holder();
+        var holder = node().readJournal(Node.NO_RUN).holder();
         if (holder.isEmpty()) {
             return Optional.empty();
         }
