@@ -55,8 +55,7 @@ public final class OperatorShell {
     }
 
     public CliProcess start(String commandLine) {
-        var typed =
-                replacePlaceholders(ASKS_FOR_CONFIRMATION.matcher(commandLine).replaceFirst("$0 -y"));
+        var typed = replacePlaceholders(addConfirmation(commandLine));
         var builder = new ProcessBuilder("env", "--default-signal=INT,TERM,HUP", "bash", "-ec", typed)
                 .directory(directory.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("GITHUB_") || name.equals("SSH_AUTH_SOCK"));
@@ -66,6 +65,11 @@ public final class OperatorShell {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start " + typed, e);
         }
+    }
+
+    /** Adds {@code -y} to a command that would ask for confirmation. */
+    public static String addConfirmation(String commandLine) {
+        return ASKS_FOR_CONFIRMATION.matcher(commandLine).replaceFirst("$0 -y");
     }
 
     public String replacePlaceholders(String commandLine) {
