@@ -87,6 +87,7 @@ public final class ClusterFactCollector implements FactGatherer {
         var collected = new LinkedHashMap<>(ClusterFacts.from(reached).hosts());
         collected.replaceAll((_, login) -> gathered.getOrDefault(login.host(), login));
         checkMemberConnections(fleet, collected);
+        PeerNameCheck.addWarnings(fleet, collected);
         if (collected.values().stream().noneMatch(ClusterFactCollector::hasMemberWithLeader)) {
             collected.replaceAll((_, facts) -> addMemberDataOnDisk(fleet, facts));
         }

@@ -1,7 +1,10 @@
 package dev.runbook.controlplane.facts;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.etcd.config.EtcdUrl;
+import dev.runbook.etcd.config.MemberConfigException;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +39,22 @@ public final class PeerUrls {
                                                 host, "member update " + entry.id() + " --peer-urls=" + configured)
                                         + "; otherwise, correct its --initial-advertise-peer-urls before a restore")
                         .asWarning());
+    }
+
+    /** Returns the distinct hosts in member URLs, except loopback addresses, which do not identify a machine. */
+    public static List<String> listRemoteHosts(Collection<String> urls) {
+        var hosts = new LinkedHashSet<String>();
+        for (var text : normalize(urls)) {
+            try {
+                var url = EtcdUrl.parse(text);
+                if (!url.isReachableOnLoopback()) {
+                    hosts.add(url.host());
+                }
+            } catch (MemberConfigException invalidUrl) {
+                // Skip an invalid URL, which etcd itself could not use to reach the member.
+            }
+        }
+        return List.copyOf(hosts);
     }
 
     private static String normalize(String url) {

@@ -134,6 +134,7 @@ public final class Diagnoser {
         var found = new ArrayList<Cause>(partitions);
         found.addAll(new NetworkChecks(cluster, commands).checkFailedHosts());
         new NetworkChecks(cluster, commands).checkPeersOutsideInventory().ifPresent(found::add);
+        found.addAll(new NetworkChecks(cluster, commands).findUnresolvedNames());
         found.addAll(certificates.findCauses());
         found.addAll(latency.findCauses());
         new WalChecks(cluster).findCause().ifPresent(found::add);

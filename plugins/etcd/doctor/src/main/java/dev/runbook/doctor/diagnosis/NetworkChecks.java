@@ -1,6 +1,8 @@
 package dev.runbook.doctor.diagnosis;
 
 import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.cluster.facts.PeerNameCheck;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult;
@@ -18,6 +20,10 @@ import java.util.stream.Collectors;
 record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
     /** A connection to a peer port that fails although the member responds on its own host. */
     private record BlockedConnection(HostFacts from, HostFacts to, String url) {
+        Optional<Problem> findNameWarning() {
+            return PeerNameCheck.findWarning(from, url);
+        }
+
         boolean involves(HostFacts host) {
             return from.equals(host) || to.equals(host);
         }
@@ -39,6 +45,18 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         + " Do not restore the cluster, because those members may have quorum.");
         return Optional.of(Cause.inCluster(CauseKind.INVENTORY_MISMATCH, summary, evidence, step))
                 .filter(_ -> !evidence.isEmpty());
+    }
+
+    /** Reports the peer names that do not resolve, except where a partition already has that explanation. */
+    List<Cause> findUnresolvedNames() {
+        var explained = findBlockedConnections().stream()
+                .flatMap(link -> link.findNameWarning().stream())
+                .toList();
+        return cluster.reachableHosts().stream()
+                .flatMap(host -> host.problems().stream())
+                .filter(problem -> problem.code().equals(PeerNameCheck.CODE) && !explained.contains(problem))
+                .map(problem -> Cause.fromProblem(CauseKind.NETWORK_PARTITION, problem))
+                .toList();
     }
 
     private Cause describeFailedHost(String host) {
@@ -78,6 +96,16 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
     List<Cause> findPartitions() {
         var blocked = findBlockedConnections();
         var causes = new ArrayList<Cause>();
+        for (var link : blocked) {
+            link.findNameWarning()
+                    .ifPresent(warning -> causes.add(Cause.onHost(
+                            CauseKind.NETWORK_PARTITION,
+                            link.from(),
+                            warning.summary(),
+                            List.of("The member on " + link.to().host() + " is listening at " + link.url() + "."),
+                            NextStep.fromHint(warning.next()))));
+        }
+        blocked.removeIf(link -> link.findNameWarning().isPresent());
         while (!blocked.isEmpty()) {
             Function<HostFacts, List<BlockedConnection>> linksOf =
                     host -> blocked.stream().filter(link -> link.involves(host)).toList();
