@@ -3,6 +3,7 @@ package dev.runbook.cli.apply;
 import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.doctor.RefusedRunDiagnosis;
 import dev.runbook.cli.inventory.BackupStoreConnector;
+import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConfirmOptions;
 import dev.runbook.cli.options.NodeConnectionOptions;
@@ -61,7 +62,7 @@ public final class ApplyCommand implements Callable<Integer> {
         var target = options.target;
         var reporting = ReportCollector.of(options, clock, "apply");
         var store = StateDirectory.openRunStore();
-        var run = new ApplyWorkflow(reporting, clock, store);
+        var run = new ApplyWorkflow(reporting, clock, store, CliHostConnector::new, target.inventoryCheck());
         var settings = new ApplyWorkflow.ApplySettings(
                 confirmation.assumeYes, timings, true, details.details, completeness.strict);
         var connections = nodes.connectionOptions();

@@ -10,6 +10,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.cli.apply.PlanningProgressPrinter.ProbePolicy;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.InventoryCheck;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
@@ -62,8 +63,17 @@ public final class ApplyWorkflow {
             Clock clock,
             RunStore store,
             Function<ConnectionOptions, HostConnector> connectors) {
+        this(reporting, clock, store, connectors, InventoryCheck.NONE);
+    }
+
+    ApplyWorkflow(
+            ReportCollector reporting,
+            Clock clock,
+            RunStore store,
+            Function<ConnectionOptions, HostConnector> connectors,
+            InventoryCheck inventoryCheck) {
         this.connectors = connectors;
-        this.planning = new PlanningProgressPrinter(reporting, clock, ProbePolicy.REFUSE);
+        this.planning = new PlanningProgressPrinter(reporting, clock, ProbePolicy.REFUSE, inventoryCheck);
         this.reporting = reporting;
         this.terminal = reporting.terminal();
         this.clock = clock;
@@ -111,8 +121,8 @@ public final class ApplyWorkflow {
         JournalFile.warmUpSerializers();
         var engine = new Engine(store, connectors.apply(connections), clock);
         var operator = new TerminalOperator(engine, settings);
-        var listener =
-                new PlanningProgressPrinter(reporting, clock, settings.yes() ? ProbePolicy.CONFIRMED : ProbePolicy.ASK);
+        var listener = new PlanningProgressPrinter(
+                reporting, clock, settings.yes() ? ProbePolicy.CONFIRMED : ProbePolicy.ASK, planning.inventoryCheck());
         new RunSequence(engine, store, clock, settings.strict(), listener, operator)
                 .apply(new CliHostConnector(connections).attachPasswordProviders(request), run);
         return operator.lastExitCode;
@@ -136,7 +146,7 @@ public final class ApplyWorkflow {
 
         @Override
         public boolean applyUnconfirmed(PlanResult.PreparedPlan planned) throws UsageException, IOException {
-            try (planned) {
+            lastExitCode = planning.handlePlanResult(planned, _ -> {
                 if (settings.details() || terminal.isJsonEnabled()) {
                     terminal.printPlan(planned.plan(), () -> {}, true);
                 } else {
@@ -146,8 +156,8 @@ public final class ApplyWorkflow {
                             .distinct()
                             .forEach(note -> terminal.println("  " + note));
                 }
-                lastExitCode = execute(engine, planned, DowntimeEstimate.of(planned.plan(), store), settings, true);
-            }
+                return execute(engine, planned, DowntimeEstimate.of(planned.plan(), store), settings, true);
+            });
             return lastExitCode == ExitCode.DONE;
         }
 

@@ -130,7 +130,11 @@ public final class PlanCommand implements Callable<Integer> {
             throws UsageException, IOException {
         var terminal = reporting.terminal();
         var hosts = new CliHostConnector(nodes.connectionOptions());
-        var view = new PlanningProgressPrinter(reporting, clock, runProbes ? ProbePolicy.RUN_ALL : ProbePolicy.REFUSE);
+        var view = new PlanningProgressPrinter(
+                reporting,
+                clock,
+                runProbes ? ProbePolicy.RUN_ALL : ProbePolicy.REFUSE,
+                options.target.inventoryCheck());
         var result = new Engine(store, hosts, clock)
                 .plan(hosts.attachPasswordProviders(request), run, completeness.strict, view);
         if (result instanceof PlanResult.MissingInput missing

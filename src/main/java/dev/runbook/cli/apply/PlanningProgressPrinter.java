@@ -2,6 +2,7 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.inventory.FactGatheringProgress;
+import dev.runbook.cli.options.InventoryCheck;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ProgressTicker;
 import dev.runbook.cli.terminal.ReportCollector;
@@ -20,7 +21,8 @@ import java.time.Clock;
 import java.util.List;
 
 /** Displays planning progress and any problems found, and records them for the report files. */
-public record PlanningProgressPrinter(ReportCollector reporting, Clock clock, ProbePolicy probes)
+public record PlanningProgressPrinter(
+        ReportCollector reporting, Clock clock, ProbePolicy probes, InventoryCheck inventoryCheck)
         implements PlanListener {
     /** Decides which commands of an author may run during planning. */
     public enum ProbePolicy {
@@ -92,6 +94,11 @@ public record PlanningProgressPrinter(ReportCollector reporting, Clock clock, Pr
         return switch (result) {
             case PlanResult.PreparedPlan prepared -> {
                 try (prepared) {
+                    var problems = inventoryCheck.findProblems(prepared);
+                    if (!problems.isEmpty()) {
+                        onProblems(problems);
+                        yield printRunBlockedError(problems, ExitCode.PREFLIGHT);
+                    }
                     yield command.use(prepared);
                 }
             }

@@ -90,15 +90,34 @@ final class DiscoverCommand implements Callable<Integer> {
         }
         Optional<SshDestination> host = first == null ? Optional.empty() : Optional.of(parseDestination(first));
         var login = SshLoginSettings.of(host, variables, connections);
+        if (host.isEmpty() && connections.acceptNewHostKeys) {
+            terminal.printNote(
+                    "--accept-new-host-keys does not apply to the addresses in a snapshot. Review the inventory, then pass the option to the next command.");
+        }
+        var discoverer = login.createDiscoverer(terminal, terminal::printProblems);
         return switch (host.isPresent()
-                ? login.discover(terminal, host.get().address(), terminal::printProblems)
-                : login.createDiscoverer(terminal, terminal::printProblems)
-                        .discover(readMemberListFromSnapshot(terminal))) {
+                ? discoverer.discover(host.get().address())
+                : discoverer.discover(readMemberListFromSnapshot(terminal))) {
             case DiscoveryResult.DiscoveryFailure failure -> toExitCode(failure).number();
             case DiscoveryResult.DiscoverySuccess(var hosts) -> {
+                if (host.isPresent()) {
+                    var seed = host.get().address();
+                    var cluster = new DiscoveredCluster(
+                            seed,
+                            login,
+                            discoverer,
+                            hosts,
+                            proposal -> SuggestedCommand.of("doctor").withInventories(List.of(proposal.toString())));
+                    var conflicts = cluster.findConflicts();
+                    if (!conflicts.isEmpty()) {
+                        terminal.printProblems(cluster.explainRefusal(conflicts));
+                        yield ExitCode.PREFLIGHT.number();
+                    }
+                    login.suggestJumpHost(terminal, seed, hosts);
+                }
                 writeInventory(
                         terminal,
-                        login.renderInventory(hosts),
+                        login.renderInventory(hosts.membership(), hosts.listHosts()),
                         hosts.listHosts().stream().map(DiscoveredHost::name).toList());
                 yield ExitCode.DONE.number();
             }

@@ -1,20 +1,16 @@
 package dev.runbook.cli.discovery;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.Sha256;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.Mixins;
 import dev.runbook.cli.options.OutputOptions;
-import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cluster.discovery.ClusterDiscoverer.DiscoveryResult;
-import dev.runbook.cluster.discovery.DiscoveredHost;
+import dev.runbook.cluster.discovery.MembershipConflict;
+import dev.runbook.reports.json.CliJsonOutput;
 import dev.runbook.runner.UsageException;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +48,8 @@ public final class DiscoveredInventories {
             Consumer<List<Problem>> report = problems -> terminal.printProblems(problems.stream()
                     .filter(problem -> problem.isError() || !problem.code().equals("unreachable"))
                     .toList());
-            switch (login.discover(terminal, first.address(), report)) {
+            var discoverer = login.createDiscoverer(terminal, report);
+            switch (discoverer.discover(first.address())) {
                 case DiscoveryResult.DiscoveryFailure failure -> {
                     if (runsRunbook) {
                         terminal.printNote(
@@ -61,15 +58,34 @@ public final class DiscoveredInventories {
                     return Optional.of(DiscoverCommand.toExitCode(failure));
                 }
                 case DiscoveryResult.DiscoverySuccess(var hosts) -> {
-                    var text = login.renderInventory(hosts);
-                    var file = save(host, text);
-                    inventories.set(index, file);
-                    if (runsRunbook) {
-                        text.lines().forEach(terminal::printNote);
+                    var cluster = new DiscoveredCluster(
+                            first.address(),
+                            login,
+                            discoverer,
+                            hosts,
+                            new RepeatedCommand(command, host)::withInventory);
+                    var conflicts = cluster.findConflicts();
+                    if (conflicts.isEmpty()) {
+                        inventories.set(index, save(terminal, cluster, runsRunbook));
+                        Mixins.find(command, InventoryOptions.class)
+                                .ifPresent(options -> options.addCheck(cluster::checkSnapshots));
+                    } else if (command.name().equals("doctor")
+                            && conflicts.stream().allMatch(MembershipConflict::isConfirmedPeer)) {
+                        // A diagnosis changes nothing, and needs both sides of a split to tell which side has the data.
+                        var file = cluster.saveAllHosts(conflicts);
+                        terminal.printProblems(DiscoveredCluster.describe(conflicts).stream()
+                                .map(Problem::asWarning)
+                                .toList());
+                        terminal.printNote("The diagnosis includes these hosts. Saved the inventory as " + file);
+                        inventories.set(index, file);
+                    } else {
+                        terminal.printProblems(cluster.explainRefusal(conflicts));
+                        terminal.emitJson(new CliJsonOutput.CommandRefused(
+                                "the hosts of the cluster are ambiguous; nothing was changed",
+                                ExitCode.PREFLIGHT.number()));
+                        terminal.printNote("Nothing was changed.");
+                        return Optional.of(ExitCode.PREFLIGHT);
                     }
-                    var names =
-                            hosts.listHosts().stream().map(DiscoveredHost::name).toList();
-                    terminal.printNote("Discovered " + String.join(", ", names) + ". Saved the inventory as " + file);
                 }
             }
         }
@@ -77,17 +93,21 @@ public final class DiscoveredInventories {
         return Optional.empty();
     }
 
-    /** Names the file after its content, because an earlier run needs its own inventory to resume or revert. */
-    private static Path save(String host, String text) throws UsageException {
-        var directory = StateDirectory.resolveInventoryDirectory();
-        var file = directory.resolve(host.replaceFirst(".*@", "").replaceAll("[^\\w.-]", "_") + "-"
-                + Sha256.hashText(text).substring(0, 8) + ".yml");
-        try {
-            Files.createDirectories(directory);
-        } catch (IOException e) {
-            throw new UsageException("cannot create " + directory + "; set RUNBOOK_STATE to a writable directory");
+    private static Path save(Terminal terminal, DiscoveredCluster cluster, boolean printsInventory)
+            throws UsageException {
+        var membership = cluster.hosts().membership();
+        var hosts = cluster.hosts().listHosts();
+        cluster.login().suggestJumpHost(terminal, cluster.seed(), cluster.hosts());
+        var text = cluster.login().renderInventory(membership, hosts);
+        var file = SavedInventories.save(cluster.seed(), text);
+        if (printsInventory) {
+            text.lines().forEach(terminal::printNote);
         }
-        AtomicFile.writePublic(file, text);
+        terminal.printNote("Discovered " + DiscoveredCluster.formatNames(hosts) + ". Saved the inventory as " + file);
+        if (membership.clusterId().isEmpty()) {
+            terminal.printNote("No member responds, so these hosts come from " + membership.source()
+                    + ". If the cluster has other hosts, specify one of those instead.");
+        }
         return file;
     }
 }

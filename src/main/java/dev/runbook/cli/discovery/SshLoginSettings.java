@@ -11,7 +11,8 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cluster.discovery.ClusterDiscoverer;
-import dev.runbook.cluster.discovery.ClusterDiscoverer.DiscoveryResult;
+import dev.runbook.cluster.discovery.ClusterMembership;
+import dev.runbook.cluster.discovery.DiscoveredHost;
 import dev.runbook.cluster.discovery.InventoryRenderer;
 import dev.runbook.cluster.discovery.InventoryRenderer.ConnectionVariable;
 import dev.runbook.cluster.discovery.MemberHostMatcher;
@@ -91,31 +92,27 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
     }
 
     /** Renders the inventory. Refuses names with templates, which come from a host and would be evaluated here. */
-    String renderInventory(MemberHostMatcher hosts) throws UsageException {
-        var found = hosts.listHosts();
+    String renderInventory(ClusterMembership membership, List<DiscoveredHost> found) throws UsageException {
         if (found.stream().anyMatch(host -> (host.name() + host.address().orElse("")).contains("{"))) {
             throw new UsageException(
                     "the name or address of a member contains \"{\"; check the member list, and write the inventory by hand");
         }
-        return InventoryRenderer.render(hosts.membership(), found, variables, LocalDate.now(ZoneOffset.UTC));
+        return InventoryRenderer.render(membership, found, variables, LocalDate.now(ZoneOffset.UTC));
     }
 
     ClusterDiscoverer<UsageException> createDiscoverer(Terminal terminal, Consumer<List<Problem>> report)
             throws UsageException {
         var password = SudoPasswordProvider.readSudoPassword(options);
         return new ClusterDiscoverer<>(
-                (addresses, problems) -> open(addresses, password, problems),
+                (addresses, keys, problems) -> open(addresses, keys, password, problems),
                 fleet -> FactGatheringProgress.gatherFacts(terminal, fleet, Map.of(), Clock.systemUTC()),
                 createSshConfigHostMatcher(),
                 report);
     }
 
-    /** Discovers a cluster. Suggests the first host as a jump host, because unreachable hosts may be on a private network. */
-    DiscoveryResult discover(Terminal terminal, String first, Consumer<List<Problem>> report) throws UsageException {
-        var result = createDiscoverer(terminal, report).discover(first);
-        if (result instanceof DiscoveryResult.DiscoverySuccess(var hosts)
-                && hosts.listHosts().stream()
-                        .anyMatch(host -> host.unreachableReason().isPresent())
+    /** Suggests the first host as a jump host, because unreachable hosts may be on a private network. */
+    void suggestJumpHost(Terminal terminal, String first, MemberHostMatcher hosts) {
+        if (hosts.listHosts().stream().anyMatch(host -> host.unreachableReason().isPresent())
                 && findVariable("ansible_ssh_common_args").isEmpty()) {
             terminal.printNote("If these hosts are reachable only from " + first + ", use it as a jump host: "
                     + SuggestedCommand.of("inventory", "discover", formatDestination(first))
@@ -123,13 +120,20 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
                             .with("--to", "inventory.yml")
                             .inBackticks());
         }
-        return result;
+    }
+
+    Optional<String> port() {
+        return findVariable(PORT);
     }
 
     /**
      * Creates a host object for each address, without connecting. Errors and warnings are added to {@code problems}.
      */
-    private NodeSet open(List<String> addresses, Optional<SensitiveString> password, List<Problem> problems)
+    private NodeSet open(
+            List<String> addresses,
+            ClusterDiscoverer.HostKeyPolicy keys,
+            Optional<SensitiveString> password,
+            List<Problem> problems)
             throws UsageException {
         var values = new ArrayList<String>();
         variables.forEach(variable -> values.add(variable.name() + "=" + variable.value()));
@@ -149,7 +153,9 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         List<InventoryHost> usable = problems.stream().anyMatch(Problem::isError)
                 ? List.of()
                 : hosts.inventory().hosts();
-        return new CliHostConnector(options).open(usable, password);
+        return new CliHostConnector(
+                        options, options.acceptNewHostKeys && keys == ClusterDiscoverer.HostKeyPolicy.AS_REQUESTED)
+                .open(usable, password);
     }
 
     private Predicate<String> createSshConfigHostMatcher() {

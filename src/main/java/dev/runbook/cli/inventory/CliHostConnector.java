@@ -21,7 +21,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Creates connections to real or simulated hosts, based on the command-line options and the user's SSH settings. */
-public record CliHostConnector(ConnectionOptions options) implements HostConnector {
+public record CliHostConnector(ConnectionOptions options, boolean acceptsNewHostKeys) implements HostConnector {
+    public CliHostConnector(ConnectionOptions options) {
+        this(options, options.acceptNewHostKeys);
+    }
+
     @Override
     public NodeSet open(List<InventoryHost> hosts) throws UsageException {
         return open(hosts, SudoPasswordProvider.readSudoPassword(options));
@@ -65,7 +69,7 @@ public record CliHostConnector(ConnectionOptions options) implements HostConnect
         var agent = System.getenv("SSH_AUTH_SOCK");
         return new SshSettings(
                 options.knownHosts.isEmpty() ? defaults.knownHosts() : options.knownHosts,
-                options.acceptNewHostKeys,
+                acceptsNewHostKeys,
                 Duration.ofSeconds(options.connectTimeoutSeconds),
                 defaults.keepAlive(),
                 key.map(List::of).orElse(defaults.defaultKeys()),

@@ -1,7 +1,10 @@
 package dev.runbook.cli.options;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.formats.ssh.SshConfigFile;
 import dev.runbook.formats.ssh.SshDestination;
+import dev.runbook.runner.PlanResult;
+import dev.runbook.runner.UsageException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -28,6 +31,21 @@ public final class InventoryOptions {
                             + " groups to the `etcd` group. The name `simulated` selects three simulated hosts."
                             + " A command that connects to hosts also accepts [USER@]HOST, and discovers the cluster from that host.")
     List<Path> inventories = new ArrayList<>();
+
+    private final List<InventoryCheck> checks = new ArrayList<>();
+
+    /** Adds the check of an inventory that was discovered from a host. */
+    public void addCheck(InventoryCheck check) {
+        checks.add(check);
+    }
+
+    List<Problem> runChecks(PlanResult.PreparedPlan plan) throws UsageException {
+        var problems = new ArrayList<Problem>();
+        for (var check : checks) {
+            problems.addAll(check.findProblems(plan));
+        }
+        return problems;
+    }
 
     /**
      * Returns whether a word is {@code [USER@]HOST[:PORT]} and not a file. A name without a user must be in the SSH

@@ -105,6 +105,10 @@ public final class RunbookTargetOptions {
         return inventory.inventories();
     }
 
+    public InventoryCheck inventoryCheck() {
+        return inventory::runChecks;
+    }
+
     /** Returns whether the command line restricts the hosts or steps. */
     public boolean hasFilters() {
         return limit != null || unreachable != null || !tags.isEmpty();

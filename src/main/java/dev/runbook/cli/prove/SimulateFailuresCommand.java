@@ -8,6 +8,7 @@ import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.FactsFileOptions;
+import dev.runbook.cli.options.InventoryCheck;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
@@ -83,7 +84,7 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         placeholders.forEach(value -> terminal.printNote("using a placeholder for a missing input: " + value.text()));
         var nodes = new CliHostConnector(connections);
         var engine = new Engine(RunStore.forDirectory(directory.resolve("state")), nodes, clock);
-        var view = new PlanningProgressPrinter(reporting, clock, ProbePolicy.REFUSE);
+        var view = new PlanningProgressPrinter(reporting, clock, ProbePolicy.REFUSE, InventoryCheck.NONE);
         var complete =
                 nodes.attachPasswordProviders(withInventoriesAndValues(request, request.inventories(), placeholders));
         return view.handlePlanResult(engine.plan(complete, view), ready -> {

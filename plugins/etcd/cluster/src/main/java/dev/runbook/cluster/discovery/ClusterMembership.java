@@ -36,6 +36,11 @@ public record ClusterMembership(
         return HOST.matcher(text).matches();
     }
 
+    List<MemberReference> listReferences() {
+        return MemberReference.fromUrls(
+                members.stream().flatMap(member -> member.peerUrls().stream()).toList(), source);
+    }
+
     public record ControlPlaneNode(String name, List<String> addresses) {
         public ControlPlaneNode {
             addresses = addresses.stream().filter(ClusterMembership::isHostName).toList();

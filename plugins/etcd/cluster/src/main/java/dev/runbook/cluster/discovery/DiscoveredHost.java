@@ -15,4 +15,8 @@ public record DiscoveredHost(
         Optional<String> address,
         Optional<String> member,
         boolean apiServer,
-        Optional<String> unreachableReason) {}
+        Optional<String> unreachableReason) {
+    public DiscoveredHost withName(String other) {
+        return new DiscoveredHost(other, address, member, apiServer, unreachableReason);
+    }
+}

@@ -16,7 +16,7 @@ public final class InventoryRenderer {
      * The placeholder for an unknown host address. It does not resolve, so SSH connections fail until the user replaces
      * it.
      */
-    private static final String UNKNOWN = "FILL-IN";
+    public static final String UNKNOWN = "FILL-IN";
 
     private final List<String> lines = new ArrayList<>();
 

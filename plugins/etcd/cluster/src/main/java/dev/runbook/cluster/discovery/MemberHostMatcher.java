@@ -5,12 +5,10 @@ import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult;
-import dev.runbook.etcd.config.EtcdUrl;
-import dev.runbook.etcd.config.MemberConfigException;
+import dev.runbook.controlplane.facts.PeerUrls;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,6 +85,10 @@ public final class MemberHostMatcher {
                 });
     }
 
+    Optional<String> seedAddress() {
+        return seedAddress;
+    }
+
     public ClusterMembership membership() {
         return membership;
     }
@@ -140,7 +142,7 @@ public final class MemberHostMatcher {
     }
 
     /** An inventory host with a name of the controller would receive the tasks that are delegated to the controller. */
-    private static boolean isUsableName(String name) {
+    static boolean isUsableName(String name) {
         return ClusterMembership.isHostName(name) && !name.matches("localhost.*|127\\..*|::1");
     }
 
@@ -304,17 +306,8 @@ public final class MemberHostMatcher {
 
     /** Returns the addresses in the member's peer URLs, except loopback addresses, which are useless for SSH. */
     private static List<String> extractPeerAddresses(MemberStatusResult.ClusterMember member) {
-        var addresses = new LinkedHashSet<String>();
-        for (var text : member.peerUrls()) {
-            try {
-                var url = EtcdUrl.parse(text);
-                if (!url.isReachableOnLoopback() && ClusterMembership.isHostName(url.host())) {
-                    addresses.add(url.host());
-                }
-            } catch (MemberConfigException invalidUrl) {
-                // Skip an invalid URL, which etcd itself could not use to reach the member.
-            }
-        }
-        return List.copyOf(addresses);
+        return PeerUrls.listRemoteHosts(member.peerUrls()).stream()
+                .filter(ClusterMembership::isHostName)
+                .toList();
     }
 }

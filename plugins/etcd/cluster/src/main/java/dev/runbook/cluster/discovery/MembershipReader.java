@@ -2,6 +2,7 @@ package dev.runbook.cluster.discovery;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.UrlHostFormatter;
 import dev.runbook.cluster.facts.RemoteDatabase;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
@@ -9,6 +10,7 @@ import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult;
+import dev.runbook.controlplane.facts.PeerUrls;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.etcd.bbolt.CorruptPageException;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
@@ -21,12 +23,17 @@ import dev.runbook.etcd.store.MvccKeyValue;
 import dev.runbook.transport.Node;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/** Reads the cluster membership from a host's own etcd member, or from the members that its API server uses. */
+/**
+ * Reads the cluster membership from a host's own etcd member, or from the members that its API server uses. A running
+ * member is preferred to its database, and the database to the configuration.
+ */
 public record MembershipReader(Node node, HostFacts facts) {
 
     /** Matches the key of an API server's lease, under any {@code --etcd-prefix}. */
@@ -51,13 +58,14 @@ public record MembershipReader(Node node, HostFacts facts) {
         }
     }
 
-    public MembershipResult readMembership() {
+    public MembershipResult readMembership() throws NodeUnreachableException {
         var member = facts.member();
         if (member.isPresent()) {
             return switch (member.get().live()) {
                 case MemberStatusResult.ReachableMemberStatus status ->
                     new MembershipResult.MembershipReadSuccess(buildMembership(member.get(), status));
-                case MemberStatusResult.UnreachableMemberStatus status -> readFromDatabase(member.get(), status);
+                case MemberStatusResult.UnreachableMemberStatus _ ->
+                    new MembershipResult.MembershipReadSuccess(readFromDisk(member.get()));
             };
         }
         return readThroughApiServer();
@@ -72,50 +80,87 @@ public record MembershipReader(Node node, HostFacts facts) {
                 List.of());
     }
 
-    private MembershipResult readFromDatabase(MemberFacts member, MemberStatusResult.UnreachableMemberStatus status) {
-        var database = member.databasePath();
-        var memberProblem = "the member on this host is not responding (" + status.reason() + ")";
-        var hint = "specify a different host, or pass a snapshot with --from FILE";
+    private ClusterMembership readFromDisk(MemberFacts member) throws NodeUnreachableException {
         try {
-            return new MembershipResult.MembershipReadSuccess(readMemberList(node, database));
-        } catch (MissingDatabaseException missing) {
-            return createReadFailure(
-                    "no-member-reachable",
-                    memberProblem + ", and its database " + database + " is missing, empty or unreadable",
-                    hint);
-        } catch (CorruptPageException | IllegalArgumentException damaged) {
-            return createReadFailure(
-                    "no-member-reachable",
-                    memberProblem + ", and its database " + database + " is corrupt: " + damaged.getMessage(),
-                    hint);
-        } catch (NodeUnreachableException lost) {
-            return createReadFailure("unreachable", lost.formatMessageWithoutHost(facts.host()), lost.advice());
+            var stored = readMemberList(node, member.databasePath());
+            // A failed start leaves a database without members.
+            return stored.members().isEmpty() ? readConfiguration(member) : stored;
+        } catch (MissingDatabaseException | CorruptPageException | IllegalArgumentException _) {
+            // The command that follows the discovery reports the state of the data.
+            return readConfiguration(member);
         }
     }
 
-    /** Reads the membership of an external etcd cluster, using the API server's endpoints and client certificate. */
-    private MembershipResult readThroughApiServer() {
-        var server = ApiServerFacts.of(facts);
-        var reasons = new ArrayList<String>();
-        for (var url : server.flatMap(found -> found.flag("etcd-servers"))
-                .map(urls -> urls.split(",", -1))
-                .orElse(new String[0])) {
-            var access = EtcdConnectionConfig.fromUrl(url, buildTlsFiles(server.orElseThrow()));
-            if (access.isPresent()) {
-                try (var reader = EtcdMemberClient.open(node, access.get())) {
-                    return new MembershipResult.MembershipReadSuccess(buildMembership(url, reader));
-                } catch (MemberUnreachableException | NodeUnreachableException e) {
-                    reasons.add(url + ": " + e.getMessage());
-                }
+    /** Returns the member itself and the members in its {@code --initial-cluster}, all without IDs. */
+    ClusterMembership readConfiguration(MemberFacts member) {
+        // Unlike InitialCluster, this accepts an invalid value, which a member with data never reads.
+        var urlsByName = new LinkedHashMap<String, List<String>>();
+        for (var entry : member.flags().getOrDefault("initial-cluster", "").split(",", -1)) {
+            var parts = entry.strip().split("=", 2);
+            if (parts.length == 2 && !member.peerUrls().contains(parts[1])) {
+                urlsByName.computeIfAbsent(parts[0], _ -> new ArrayList<>()).add(parts[1]);
             }
         }
-        if (!reasons.isEmpty()) {
-            return createReadFailure(
-                    "no-member-reachable",
-                    "none of the etcd members used by the API server on this host is reachable: "
-                            + String.join("; ", reasons),
-                    "specify a host that runs etcd so that its data directory can be read, or pass a snapshot with"
-                            + " --from FILE");
+        urlsByName.put(member.name(), member.peerUrls());
+        var members = new ArrayList<MemberStatusResult.ClusterMember>();
+        urlsByName.forEach((name, urls) -> members.add(new MemberStatusResult.ClusterMember("", name, urls, false)));
+        return new ClusterMembership(
+                "--initial-cluster on " + facts.host(), Optional.empty(), members, List.of(), List.of());
+    }
+
+    /** Returns whether the member's database is readable and records the removal of a member. */
+    boolean hasRemovedMembers() throws NodeUnreachableException {
+        if (facts.member().isEmpty()) {
+            return false;
+        }
+        var file = new RemoteDatabase(node, facts.member().get().databasePath());
+        try {
+            return file.isReadable()
+                    && !file.open().readBucketEntries("members_removed").isEmpty();
+        } catch (CorruptPageException | IllegalArgumentException _) {
+            return false;
+        }
+    }
+
+    List<String> listEtcdServers() {
+        return ApiServerFacts.of(facts)
+                .flatMap(server -> server.flag("etcd-servers"))
+                .map(urls -> List.of(urls.split(",", -1)))
+                .orElse(List.of());
+    }
+
+    /** Queries an endpoint with the API server's client certificate. Returns empty if the endpoint does not respond. */
+    Optional<ClusterMembership> queryEtcdServer(String url) throws NodeUnreachableException {
+        var access = EtcdConnectionConfig.fromUrl(
+                url, buildTlsFiles(ApiServerFacts.of(facts).orElseThrow()));
+        if (access.isEmpty()) {
+            return Optional.empty();
+        }
+        try (var reader = EtcdMemberClient.open(node, access.get())) {
+            return Optional.of(buildMembership(url, reader));
+        } catch (MemberUnreachableException _) {
+            // The callers examine the endpoint's host over SSH instead.
+            return Optional.empty();
+        }
+    }
+
+    /** Reads the membership from the API server's endpoints. If none responds, each endpoint stands for one member. */
+    private MembershipResult readThroughApiServer() throws NodeUnreachableException {
+        var members = new LinkedHashSet<MemberStatusResult.ClusterMember>();
+        for (var url : listEtcdServers()) {
+            var live = queryEtcdServer(url);
+            if (live.isPresent()) {
+                return new MembershipResult.MembershipReadSuccess(live.get());
+            }
+            // A loopback endpoint belongs to a member on this host whose manifest was moved away.
+            var endpoint = PeerUrls.listRemoteHosts(List.of(url)).isEmpty()
+                    ? "https://" + UrlHostFormatter.formatHostForUrl(facts.host()) + ":2379"
+                    : url;
+            members.add(new MemberStatusResult.ClusterMember("", "", List.of(endpoint), false));
+        }
+        if (!members.isEmpty()) {
+            return new MembershipResult.MembershipReadSuccess(new ClusterMembership(
+                    "--etcd-servers on " + facts.host(), Optional.empty(), List.copyOf(members), List.of(), List.of()));
         }
         return facts.problems().stream().anyMatch(Problem::isError)
                 ? new MembershipResult.MembershipReadFailure(List.of())

@@ -28,6 +28,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,19 @@ public final class CachingSnapshotReader implements SnapshotReader {
             case CacheEntry.RemoteSnapshot described -> new SnapshotReadResult.ValidSnapshot(described.facts());
             case CacheEntry.InvalidSnapshot bad -> new SnapshotReadResult.UnusableSnapshot(bad.problem());
         };
+    }
+
+    /** Returns the valid snapshots that have been read so far. */
+    public List<SnapshotFacts> listSnapshots() {
+        var snapshots = new ArrayList<SnapshotFacts>();
+        for (var entry : entries.values()) {
+            switch (entry) {
+                case CacheEntry.LoadedSnapshot loaded -> snapshots.add(loaded.facts());
+                case CacheEntry.RemoteSnapshot described -> snapshots.add(described.facts());
+                case CacheEntry.InvalidSnapshot _ -> {}
+            }
+        }
+        return snapshots;
     }
 
     private CacheEntry getOrLoadEntry(Path path) {

@@ -8,6 +8,8 @@ import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.facts.SampleFacts;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -95,6 +97,16 @@ class DiscoveredInventoryTest {
         assertThat(InventoryRenderer.render(ofFile, unasked.listHosts(), List.of(), LocalDate.of(2026, 1, 2)))
                 .contains("{ansible_host: FILL-IN}")
                 .contains("NOT REACHED: the member's peer URL is http://localhost:2380");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"discovery/peers.sh", "facts/names.sh"})
+    void passesShellcheck(String script) throws IOException, InterruptedException {
+        var process = new ProcessBuilder("shellcheck", "-s", "sh", "src/main/resources/dev/runbook/cluster/" + script)
+                .redirectErrorStream(true)
+                .start();
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
     }
 
     @Test

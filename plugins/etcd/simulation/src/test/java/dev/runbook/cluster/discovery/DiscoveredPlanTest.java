@@ -3,6 +3,7 @@ package dev.runbook.cluster.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.cluster.discovery.InventoryRenderer.ConnectionVariable;
 import dev.runbook.cluster.facts.ClusterFactCollector;
 import dev.runbook.controlplane.action.StreamSnapshot;
@@ -86,7 +87,8 @@ class DiscoveredPlanTest {
         }
     }
 
-    private static ClusterMembership readRosterFromHost(SimulatedNodeSet sim, ClusterFacts facts, String host) {
+    private static ClusterMembership readRosterFromHost(SimulatedNodeSet sim, ClusterFacts facts, String host)
+            throws NodeUnreachableException {
         return switch (new MembershipReader(sim.node(host), facts.of(host)).readMembership()) {
             case MembershipReader.MembershipResult.MembershipReadSuccess(var roster) -> roster;
             case MembershipReader.MembershipResult.MembershipReadFailure(var problems) ->

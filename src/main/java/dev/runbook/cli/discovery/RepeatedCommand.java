@@ -1,0 +1,57 @@
+package dev.runbook.cli.discovery;
+
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.Mixins;
+import dev.runbook.cli.options.RunbookTargetOptions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * The user's command with an inventory in place of a host.
+ *
+ * @param host the value of {@code -i} to replace
+ */
+record RepeatedCommand(CommandSpec command, String host) {
+    private static final Pattern ASSIGNMENT = Pattern.compile("(\\w+)=.*", Pattern.DOTALL);
+
+    SuggestedCommand withInventory(Path inventory) {
+        var parsed = command.commandLine().getParseResult();
+        var words = new ArrayList<>(List.of(command.qualifiedName().split(" ", -1)));
+        parsed.matchedPositionalsSet().forEach(operand -> words.addAll(operand.originalStringValues()));
+        // SuggestedCommand repeats these options, but neither a password command nor --accept-new-host-keys.
+        var connectionOptions = CommandSpec.forAnnotatedObject(new ConnectionOptions());
+        for (var option : parsed.matchedOptionsSet()) {
+            if (connectionOptions.findOption(option.longestName()) != null) {
+                continue;
+            }
+            for (var value : option.originalStringValues()) {
+                words.add(option.shortestName());
+                if (option.longestName().equals("--inventory") && Path.of(value).equals(Path.of(host))) {
+                    words.add(inventory.toString());
+                } else if (option.longestName().equals("--extra-vars")) {
+                    words.add(maskPossibleSecret(value));
+                } else if (option.arity().min() > 0 || (option.arity().max() > 0 && !value.isEmpty())) {
+                    words.add(value);
+                }
+            }
+        }
+        return SuggestedCommand.of(words.subList(1, words.size())).withConnectionOptions();
+    }
+
+    /** The runbook may not be loaded yet, so its secret inputs are unknown. The shipped runbooks have none. */
+    private String maskPossibleSecret(String input) {
+        boolean isShipped = Mixins.find(command, RunbookTargetOptions.class)
+                .flatMap(RunbookTargetOptions::findShippedRunbook)
+                .isPresent();
+        if (input.startsWith("@") || input.matches("snapshot=\\S+") || (isShipped && !input.contains("ansible_"))) {
+            return input;
+        }
+        var assignment = ASSIGNMENT.matcher(input);
+        // A missing file fails the command, whereas a placeholder would be taken for the value.
+        return "@FILE-WITH-" + (assignment.matches() ? assignment.group(1) : "INPUTS");
+    }
+}

@@ -1,0 +1,91 @@
+package dev.runbook.cli.discovery;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Sha256;
+import dev.runbook.cli.options.RunbookTargetOptions;
+import dev.runbook.cli.terminal.AtomicFile;
+import dev.runbook.cli.terminal.StateDirectory;
+import dev.runbook.cluster.discovery.InventoryRenderer;
+import dev.runbook.cluster.discovery.MemberReference;
+import dev.runbook.language.RunbookLoader;
+import dev.runbook.runner.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The inventories that discovery has written to the state directory. */
+final class SavedInventories {
+    private SavedInventories() {}
+
+    /** Saves an inventory on which all sources agree. Later discoveries are compared with it. */
+    static Path save(String host, String text) throws UsageException {
+        return write(StateDirectory.resolveInventoryDirectory(), host, text);
+    }
+
+    /** Saves an inventory for the user to review. A proposal is no evidence for later discoveries. */
+    static Path saveProposal(String name, String text) throws UsageException {
+        return write(StateDirectory.resolveInventoryDirectory().resolve("proposed"), name, text);
+    }
+
+    /** Names the file after its content, because an earlier run needs its own inventory to resume or revert. */
+    private static Path write(Path directory, String name, String text) throws UsageException {
+        var file = directory.resolve(
+                name.replaceAll("[^\\w.-]", "_") + "-" + Sha256.hashText(text).substring(0, 8) + ".yml");
+        try {
+            Files.createDirectories(directory);
+        } catch (IOException e) {
+            throw new UsageException("cannot create " + directory + "; set RUNBOOK_STATE to a writable directory");
+        }
+        AtomicFile.writePublic(file, text);
+        return file;
+    }
+
+    /**
+     * Returns the etcd hosts of each saved inventory that has a host of the cluster. A cluster ID cannot select the
+     * files, because every restore changes it.
+     *
+     * @param port the SSH port, which distinguishes machines behind one address
+     */
+    static List<MemberReference> listMembers(Predicate<String> isInCluster, Optional<String> port)
+            throws UsageException {
+        var references = new ArrayList<MemberReference>();
+        for (var file : listFiles()) {
+            var loaded = RunbookLoader.loadInventory(RunbookTargetOptions.buildInventoryRequest(List.of(file)));
+            var error = loaded.problems().stream().filter(Problem::isError).findFirst();
+            if (error.isPresent()) {
+                throw new UsageException("cannot read the saved inventory " + file + ": "
+                        + error.get().summary() + "; correct or delete the file");
+            }
+            var addresses = loaded.inventory().listHostsInGroup("etcd").stream()
+                    .filter(host ->
+                            host.variableText("ansible_port").orElse("22").equals(port.orElse("22")))
+                    .map(host -> host.variableText("ansible_host").orElse(host.name()))
+                    .filter(address -> !address.equals(InventoryRenderer.UNKNOWN))
+                    .toList();
+            if (addresses.stream().anyMatch(isInCluster)) {
+                addresses.forEach(
+                        address -> references.add(new MemberReference(address, "the saved inventory " + file)));
+            }
+        }
+        return references;
+    }
+
+    private static List<Path> listFiles() throws UsageException {
+        var directory = StateDirectory.resolveInventoryDirectory();
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (var files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".yml"))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new UsageException(
+                    "cannot list the saved inventories in " + directory + "; check the permissions of the directory");
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package dev.runbook.cli.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.Poller;
+import dev.runbook.fleet.TestCluster;
+import dev.runbook.fleet.TestClusterNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests each source of the discovery on a cluster that splits and shrinks. Each stage needs the stages before it, and
+ * starts without saved inventories.
+ */
+@Tag("fleet")
+@ExtendWith(FleetGuard.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // set before the first stage
+class DiscoverExternalTest {
+    private static final String LOSE_DATA = "systemctl stop etcd && rm -r /var/lib/etcd/default/member";
+    private static final String CLEAR_LOG = "journalctl --sync && journalctl --rotate --vacuum-time=1us";
+    private static final String LIST_ONLY_ITSELF = "sed -i '/^ETCD_INITIAL_CLUSTER=/s/,.*//' /etc/default/etcd";
+
+    private TestCluster fleet;
+    private TestClusterNode first;
+    private TestClusterNode second;
+    private TestClusterNode third;
+    private Path snapshot;
+    private SingleHostOperator earlierOperator;
+    private SingleHostOperator operator;
+
+    @BeforeAll
+    void startCluster(@TempDir Path directory) {
+        fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3);
+        first = fleet.node("etcd1");
+        second = fleet.node("etcd2");
+        third = fleet.node("etcd3");
+        snapshot = directory.resolve("backup.db");
+        earlierOperator = new SingleHostOperator(fleet, directory.resolve("state"));
+        fleet.putKey("key", "saved");
+        earlierOperator
+                .run(first, "apply", "backup", "-y", "-e", "to=" + snapshot)
+                .expect(ExitCode.DONE);
+        fleet.putKey("key", "later");
+    }
+
+    @BeforeEach
+    void forgetSavedInventories(@TempDir Path state) {
+        operator = new SingleHostOperator(fleet, state);
+    }
+
+    @AfterAll
+    void removeCluster() {
+        fleet.close();
+    }
+
+    @Test
+    @Order(1)
+    void discoversClusterFromMemberWithoutDataAndReportsUnresolvedPeerName() {
+        fleet.nodes().forEach(host -> runOn(host, "echo nameserver 127.0.0.1 >/etc/resolv.conf"));
+        runOn(first, LOSE_DATA);
+        runOn(third, "sed -i.orig '/^ETCD_INITIAL_ADVERTISE_PEER_URLS=/s|$|,http://gone.test:2380|' /etc/default/etcd");
+
+        var diagnosis = operator.run(first, "doctor", "--duration=0s");
+        var plan = operator.run(first, "plan", "rejoin", "-e", "member=etcd1");
+
+        runOn(third, "mv /etc/default/etcd.orig /etc/default/etcd");
+        assertThat(diagnosis.expect(ExitCode.CHANGES).stdout()).contains("lost its data", "gone.test does not resolve");
+        assertThat(plan.expect(ExitCode.DONE).stderr())
+                .contains("Discovered etcd1, etcd2, etcd3.", "gone.test does not resolve");
+    }
+
+    @Test
+    @Order(2)
+    void findsPeersThatMemberRejectsAfterStartingAnew() {
+        runOn(first, LIST_ONLY_ITSELF + " && systemctl start etcd");
+
+        var diagnosis = operator.run(first, "doctor", "--duration=0s").expect(ExitCode.CHANGES);
+        assertThat(diagnosis.stdout()).contains("member=etcd1").doesNotContain("Healthy");
+        assertThat(diagnosis.stderr())
+                .contains(
+                        "member etcd2 serves outside",
+                        "member etcd3 serves outside",
+                        "the connections to the peer port");
+        assertThat(operator.run(second, "inventory", "discover")
+                        .expect(ExitCode.PREFLIGHT)
+                        .stderr())
+                .contains("member etcd1 serves outside");
+
+        // Without these two sources, the addresses of the rejected peers are unknown.
+        runOn(first, "ln -s /bin/false /usr/local/bin/ss && " + CLEAR_LOG);
+        assertThat(operator.run(first, "history").expect(ExitCode.PREFLIGHT).stderr())
+                .contains("rejects requests from other members")
+                .doesNotContain("consists only of");
+    }
+
+    @Test
+    @Order(3)
+    void contactsHostsOfSnapshotOnlyUnderKnownKeys(@TempDir Path directory) throws IOException {
+        runOn(first, LOSE_DATA + " && " + CLEAR_LOG);
+        var knownHosts = Files.createFile(directory.resolve("known_hosts"));
+        var newcomer = new SingleHostOperator(fleet, operator.state(), knownHosts);
+
+        var refusal =
+                newcomer.run(first, "apply", "restore", "-y", "--accept-new-host-keys", "-e", "snapshot=" + snapshot);
+
+        assertThat(refusal.expect(ExitCode.PREFLIGHT).stderr())
+                .contains("cannot be checked", "the snapshot " + snapshot, second.address(), third.address())
+                .doesNotContainPattern("`runbook [^`]*--accept-new-host-keys");
+        assertThat(Files.readAllLines(knownHosts)).hasSize(1);
+        runOn(first, "test ! -e /var/lib/etcd/default/member");
+    }
+
+    @Test
+    @Order(4)
+    void restoresAllHostsOfEarlierInventoryWithSuggestedCommand() {
+        var refusal = earlierOperator.run(first, "apply", "restore", "-y", "-e", "snapshot=" + snapshot);
+        assertThat(refusal.expect(ExitCode.PREFLIGHT).stderr())
+                .contains("the saved inventory ")
+                .doesNotContain("consists only of");
+        assertThat(fleet.getValue(second, "key")).contains("later");
+
+        earlierOperator
+                .follow(refusal, "etcd1, etcd2, etcd3 belong to one cluster")
+                .expect(ExitCode.DONE);
+
+        assertThat(fleet.nodes())
+                .allSatisfy(host -> assertThat(fleet.getValue(host, "key")).contains("saved"));
+        assertThat(Set.copyOf(ControlPlane.external(fleet).clusterIds().values()))
+                .hasSize(1);
+    }
+
+    @Test
+    @Order(5)
+    void proceedsWithoutRemovedMemberThatOldSourcesStillName() {
+        var id = Objects.requireNonNull(ControlPlane.external(fleet).memberIds().get(third.name()));
+        runOn(third, "systemctl stop etcd");
+        Poller.pollUntil("the removal of etcd3", Duration.ofMinutes(2), () -> {
+            var removal = fleet.runEtcdctl(first, "member", "remove", id);
+            return removal.stdout().contains("removed") || removal.toString().contains("member not found")
+                    ? ""
+                    : removal.toString();
+        });
+        operator.run(first, "plan", "restore", "-e", "snapshot=" + snapshot).expect(ExitCode.DONE);
+
+        runOn(third, "systemctl stop 'ssh.*'");
+        var refusal = operator.run(first, "plan", "restore", "-e", "snapshot=" + snapshot);
+
+        assertThat(refusal.expect(ExitCode.PREFLIGHT).stderr()).contains("cannot be checked", "--initial-cluster on ");
+        operator.follow(refusal, "consists only of etcd1, etcd2").expect(ExitCode.DONE);
+        assertThat(operator.run(first, "plan", "site.yml", "-e", "pin=canary").toString())
+                .contains("@FILE-WITH-pin")
+                .doesNotContain("canary");
+    }
+
+    private static void runOn(TestClusterNode host, String script) {
+        host.exec(script).requireSuccess(script);
+    }
+}

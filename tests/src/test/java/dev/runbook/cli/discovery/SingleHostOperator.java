@@ -1,0 +1,37 @@
+package dev.runbook.cli.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.fleet.TestCluster;
+import dev.runbook.fleet.TestClusterNode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** A user who names one host instead of an inventory. {@code state} holds the inventories that discovery saves. */
+record SingleHostOperator(TestCluster fleet, Path state, Path knownHosts) {
+    SingleHostOperator(TestCluster fleet, Path state) {
+        this(fleet, state, fleet.directory().resolve("known_hosts"));
+    }
+
+    CliResult run(TestClusterNode host, String... command) {
+        var arguments = new ArrayList<>(List.of(command));
+        arguments.add("root@" + host.address());
+        arguments.add("--known-hosts=" + knownHosts);
+        arguments.add("--private-key=" + fleet.directory().resolve("id_ed25519"));
+        return new CliRunner(state).run(arguments);
+    }
+
+    /** Runs the suggested command that follows the given condition. */
+    CliResult follow(CliResult refusal, String condition) {
+        var command = Pattern.compile(Pattern.quote(condition) + ", run `runbook ([^`]+)`")
+                .matcher(refusal.stderr());
+        assertThat(command.find())
+                .as("a command after \"%s\" in%n%s", condition, refusal)
+                .isTrue();
+        return new CliRunner(state).run(command.group(1).split(" ", -1));
+    }
+}
