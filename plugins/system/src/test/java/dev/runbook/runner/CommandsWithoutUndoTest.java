@@ -71,6 +71,20 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
     }
 
     @Test
+    void endsRunIfReloadFailsBecauseOfFileThatStays() throws Exception {
+        var result = apply(
+                play(WRITE, "{command: echo}", "{shell: grep old DIR/conf >DIR/loaded, vars: {runbook_undo: repeat}}"));
+
+        assertThat(result.outcome())
+                .isInstanceOfSatisfying(
+                        RunOutcome.StoppedAtCheckpointOutcome.class,
+                        stopped ->
+                                assertThat(stopped.remainingChanges().getLast()).contains("step 3 failed again"));
+        revert(result.run(), Optional.empty());
+        assertThat(directory.resolve("loaded")).hasContent("old");
+    }
+
+    @Test
     void refusesUndoThatIsNotText() throws Exception {
         assertThat(plan(play("{command: echo, vars: {runbook_undo: true}}")))
                 .isNotInstanceOf(PlanResult.PreparedPlan.class);

@@ -71,6 +71,20 @@ class ServiceStepTest {
     }
 
     @Test
+    void endsAtCommandWithoutUndoAndRevertsFileThatBrokeRestart() throws Exception {
+        var result = host.apply("""
+                - copy: {dest: /etc/app.conf, content: invalid}
+                - command: {argv: ['true'], irreversible: true}
+                - service: {name: app, state: restarted}
+                """);
+
+        assertThat(result.details()).contains("step 3 failed again", "atCommand=true");
+        var reverted = result.revert().call();
+        assertThat(reverted.ending()).as(reverted.details()).isEqualTo(Ending.SUCCEEDED);
+        assertThat(host.readState("app")).isEqualTo("active");
+    }
+
+    @Test
     void passesTheStepContract() throws Exception {
         host.createContract(
                         "- service: {name: app, state: stopped}",

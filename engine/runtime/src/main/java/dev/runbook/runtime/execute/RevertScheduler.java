@@ -244,10 +244,12 @@ public final class RevertScheduler {
             case RELOAD -> restore.activation().required() ? DesiredState.RELOADED : null;
         };
         boolean isRunning = isRunning(node, unit);
+        // A unit is also down because of this run if its step failed and the rollback kept the unit's files.
+        boolean isStoppedByRun = original.state() == DesiredState.STOPPED
+                || (state.findStoppingCommand().isPresent() && !state.finished().contains(position.source()));
         if (wasStopped(record)) {
             wanted = isRunning ? DesiredState.STOPPED : null;
-        } else if (record.contains("busy")
-                || (isRunning ? wanted == DesiredState.STARTED : original.state() != DesiredState.STOPPED)) {
+        } else if (record.contains("busy") || (isRunning ? wanted == DesiredState.STARTED : !isStoppedByRun)) {
             // A unit that somebody else has stopped stays stopped.
             wanted = null;
         }

@@ -323,7 +323,8 @@ final class RollbackRunner {
             var activity = new HostProgressReporter(log.observer(), host, items, (index, result) -> {
                 log.throwIfLockLost(host, result);
                 var item = remaining.get(index);
-                var reconciled = reconcileUndoResult(step, host, item.index(), result);
+                var reconciled = tolerateRepeatedFailure(
+                        number, step, host, item, reconcileUndoResult(step, host, item.index(), result));
                 results.add(reconciled);
                 log.write(new RunEvent.UndoEnded(clock.instant(), number, host, item.index(), reconciled));
             });
@@ -424,6 +425,32 @@ final class RollbackRunner {
                                 .anyMatch(move -> isProbeSatisfied(host, new Probe.PathExistsProbe(move.path())))
                 ? new ActionResult.UnchangedResult(result.took())
                 : result;
+    }
+
+    /**
+     * Reports a restart that fails for the second time, instead of blocking the rollback, if the rollback stops at a command. The cause may be in a step that stays, and only a run that has ended can be reverted or applied again.
+     */
+    private ActionResult tolerateRepeatedFailure(
+            int number, StepState step, String host, StepRollbackActions.UndoAction undo, ActionResult result) {
+        var state = log.state();
+        if (!(result instanceof ActionResult.FailedResult(var failure, var took))
+                || state.findStoppingCommand().isEmpty()
+                || !undo.activatesService()
+                || isStopRequested()) {
+            return result;
+        }
+        int restart = step.actionsOn(host)
+                .get(undo.index())
+                .streamEffects(Effect.RepeatsRestart.class)
+                .map(Effect.RepeatsRestart::step)
+                .findFirst()
+                .orElse(number);
+        return state.finished().contains(restart)
+                ? result
+                : new ActionResult.SuccessResult(
+                        took,
+                        Optional.of("a service may be down, because step " + (restart + 1)
+                                + " failed again with the changes that stay: " + failure.summary()));
     }
 
     private boolean isProbeSatisfied(String host, Probe probe) {

@@ -38,6 +38,11 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
      * @param isDeferredRestart whether the action is part of a restart that follows the undo of a file change
      */
     record UndoAction(int index, int number, Action action, boolean isDeferredRestart) {
+        /** Returns whether the action restarts or reloads a service with its current files, or waits for such a restart. */
+        boolean activatesService() {
+            return !isPrecondition() && (isDeferredRestart || action instanceof SystemdUnitAction.RestoreUnitState);
+        }
+
         /** Returns the action to send. A new directory may hold the results of a command without an undo. */
         Action adaptTo(RunState state) {
             return state.rollbackScope().isPresent() && action instanceof FileAction.RestorePath restore

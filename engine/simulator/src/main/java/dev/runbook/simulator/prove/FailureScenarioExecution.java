@@ -110,7 +110,8 @@ final class FailureScenarioExecution {
             return runWithRestartsUntilFinished(
                     executor -> continueRun(executor, kill.orElseThrow().next()));
         }
-        if (outcome.get() instanceof RunOutcome.StoppedAtCheckpointOutcome stopped) {
+        if (outcome.get() instanceof RunOutcome.StoppedAtCheckpointOutcome stopped
+                && !hasReportedFailedRestart(stopped)) {
             // If the step of a command did not finish, no later step has started, and the rollback had nothing to undo.
             var expected = stopped.atCommand()
                     ? statesAfterCommands.getOrDefault(stopped.checkpoint(), captureState())
@@ -123,6 +124,12 @@ final class FailureScenarioExecution {
         }
         outcomes.add(outcome.get());
         return outcome.get();
+    }
+
+    /** On simulated hosts, the only note of a rollback says that a restart has failed again, so no state is promised. */
+    private boolean hasReportedFailedRestart(RunOutcome.StoppedAtCheckpointOutcome stopped) {
+        return stopped.atCommand()
+                && !replayState().rollbackScope().orElseThrow().notes().isEmpty();
     }
 
     private static boolean hasFinished(RunOutcome outcome) {
