@@ -36,7 +36,7 @@
       shell: echo {{ item }} $VALUE; echo {{ item }} >&2
       environment: {VALUE: zq-environment}
       loop: [zq-argument]
-      changed_when: false
+      vars: {runbook_undo: echo zq-undo}
       register: printed
     - assert: {that: "printed.results[0].stdout | length == 26"}
     - debug: {msg: zq-message}

@@ -20,6 +20,9 @@ final class RunningActionFormatter {
     private RunningActionFormatter() {}
 
     static String describe(Action action) {
+        if (action.isConcealed()) {
+            return "in progress: " + action.describe();
+        }
         return switch (action) {
             case PluginAction plugin -> plugin.describeProgress();
             case WaitForProbeAction await -> describe(await.probe());
