@@ -141,7 +141,7 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
                                                     + SuggestedCommand.of("revert", laterRun)
                                                             .inBackticks() + " first")
                                             .orElse(
-                                                    "take that change back by hand, for example by moving a new file elsewhere")
+                                                    "take that change back by hand, for example by moving a new file elsewhere or removing a new package")
                                     + ", or leave out the host with --limit"));
                 }
             }
