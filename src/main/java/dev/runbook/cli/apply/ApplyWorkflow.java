@@ -112,7 +112,7 @@ public final class ApplyWorkflow {
         var planned = engine.plan(new CliHostConnector(connections).attachPasswordProviders(request), planning);
         return planning.handlePlanResult(planned, ready -> {
             check.check(ready);
-            return confirmAndExecutePlan(engine, ready, settings);
+            return confirmAndExecutePlan(engine, ready, settings, planning);
         });
     }
 
@@ -120,9 +120,9 @@ public final class ApplyWorkflow {
             throws UsageException, IOException {
         JournalFile.warmUpSerializers();
         var engine = new Engine(store, connectors.apply(connections), clock);
-        var operator = new TerminalOperator(engine, settings);
         var listener = new PlanningProgressPrinter(
                 reporting, clock, settings.yes() ? ProbePolicy.CONFIRMED : ProbePolicy.ASK, planning.inventoryCheck());
+        var operator = new TerminalOperator(engine, settings, listener);
         new RunSequence(engine, store, clock, settings.strict(), listener, operator)
                 .apply(new CliHostConnector(connections).attachPasswordProviders(request), run);
         return operator.lastExitCode;
@@ -131,22 +131,24 @@ public final class ApplyWorkflow {
     private final class TerminalOperator implements RunSequence.Operator {
         private final Engine engine;
         private final ApplySettings settings;
+        private final PlanningProgressPrinter printer;
         private ExitCode lastExitCode = ExitCode.BAD_INPUT;
 
-        TerminalOperator(Engine engine, ApplySettings settings) {
+        TerminalOperator(Engine engine, ApplySettings settings, PlanningProgressPrinter printer) {
             this.engine = engine;
             this.settings = settings;
+            this.printer = printer;
         }
 
         @Override
         public boolean confirmAndApply(PlanResult planned) throws UsageException, IOException {
-            lastExitCode = confirmAndExecute(engine, planned, settings);
+            lastExitCode = confirmAndExecute(engine, planned, settings, printer);
             return lastExitCode == ExitCode.DONE;
         }
 
         @Override
         public boolean applyUnconfirmed(PlanResult.PreparedPlan planned) throws UsageException, IOException {
-            lastExitCode = planning.handlePlanResult(planned, _ -> {
+            lastExitCode = printer.handlePlanResult(planned, _ -> {
                 if (settings.details() || terminal.isJsonEnabled()) {
                     terminal.printPlan(planned.plan(), () -> {}, true);
                 } else {
@@ -204,7 +206,7 @@ public final class ApplyWorkflow {
                         .attachPasswordProviders(
                                 request.withValues(RunbookTargetOptions.toInputArguments(secretValues))),
                 planning);
-        var operator = new TerminalOperator(engine, settings);
+        var operator = new TerminalOperator(engine, settings, planning);
         if (!operator.confirmAndApply(planned)) {
             FailedLogReplay.find(planned, store).ifPresent(operator::advise);
         }
@@ -214,15 +216,17 @@ public final class ApplyWorkflow {
     /** Plans and applies the run that takes back a finished run. */
     public ExitCode revert(Engine engine, PreviousRun run, RunbookLoadRequest request, ApplySettings settings)
             throws UsageException, IOException {
-        return confirmAndExecute(engine, engine.planRevertFromRecords(run, request, planning), settings);
+        return confirmAndExecute(engine, engine.planRevertFromRecords(run, request, planning), settings, planning);
     }
 
-    private ExitCode confirmAndExecute(Engine engine, PlanResult planned, ApplySettings settings)
+    private ExitCode confirmAndExecute(
+            Engine engine, PlanResult planned, ApplySettings settings, PlanningProgressPrinter printer)
             throws UsageException, IOException {
-        return planning.handlePlanResult(planned, ready -> confirmAndExecutePlan(engine, ready, settings));
+        return printer.handlePlanResult(planned, ready -> confirmAndExecutePlan(engine, ready, settings, printer));
     }
 
-    private ExitCode confirmAndExecutePlan(Engine engine, PlanResult.PreparedPlan ready, ApplySettings settings)
+    private ExitCode confirmAndExecutePlan(
+            Engine engine, PlanResult.PreparedPlan ready, ApplySettings settings, PlanningProgressPrinter printer)
             throws UsageException, IOException {
         var outage = DowntimeEstimate.of(ready.plan(), store);
         var impact = new RestoreImpactPreview(ready, settings.yes());
@@ -241,7 +245,7 @@ public final class ApplyWorkflow {
         reporting.setExtraDetailsForPlanPage(new PlanReportPage.PlanPageContext(
                 ready.call(), outage.forecast(), impact.detailLines(), Optional.empty()));
         if (!settings.yes() && !confirm(ready)) {
-            return planning.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
+            return printer.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
         }
         var code = execute(engine, ready, outage, settings, false);
         if (code == ExitCode.DONE) {

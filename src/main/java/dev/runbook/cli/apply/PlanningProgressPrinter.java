@@ -21,9 +21,7 @@ import java.time.Clock;
 import java.util.List;
 
 /** Displays planning progress and any problems found, and records them for the report files. */
-public record PlanningProgressPrinter(
-        ReportCollector reporting, Clock clock, ProbePolicy probes, InventoryCheck inventoryCheck)
-        implements PlanListener {
+public final class PlanningProgressPrinter implements PlanListener {
     /** Decides which commands of an author may run during planning. */
     public enum ProbePolicy {
         REFUSE,
@@ -33,6 +31,24 @@ public record PlanningProgressPrinter(
         CONFIRMED,
         /** A runbook's probes and a playbook's tasks with {@code check_mode: false} run, for {@code --run-probes}. */
         RUN_ALL
+    }
+
+    private final ReportCollector reporting;
+    private final Clock clock;
+    private final ProbePolicy probes;
+    private final InventoryCheck inventoryCheck;
+    private boolean hasConfirmedProbes;
+
+    public PlanningProgressPrinter(
+            ReportCollector reporting, Clock clock, ProbePolicy probes, InventoryCheck inventoryCheck) {
+        this.reporting = reporting;
+        this.clock = clock;
+        this.probes = probes;
+        this.inventoryCheck = inventoryCheck;
+    }
+
+    InventoryCheck inventoryCheck() {
+        return inventoryCheck;
     }
 
     @Override
@@ -47,14 +63,21 @@ public record PlanningProgressPrinter(
         }
         onNotice("The plan needs the output of these probes, which the runbook declares read-only:");
         commands.forEach(command -> onNotice("  " + command));
-        return probes != ProbePolicy.ASK || reporting.terminal().confirm("Run these commands now?");
+        boolean isConfirmed = probes != ProbePolicy.ASK || reporting.terminal().confirm("Run these commands now?");
+        hasConfirmedProbes |= isConfirmed;
+        return isConfirmed;
     }
 
     /** Returns the last line of a command that has started no run. */
     String describeUnchangedHosts() {
-        return isProbeExecutionAllowed()
-                ? "Nothing was changed, unless a command that --run-probes allowed has made a change."
-                : "Nothing was changed.";
+        return "Nothing was changed" + describeProbeCaveat() + ".";
+    }
+
+    private String describeProbeCaveat() {
+        if (isProbeExecutionAllowed()) {
+            return ", unless a command that --run-probes allowed has made a change";
+        }
+        return hasConfirmedProbes ? ", unless a probe has made a change" : "";
     }
 
     @Override
@@ -114,7 +137,8 @@ public record PlanningProgressPrinter(
     private ExitCode printRunBlockedError(List<Problem> problems, ExitCode code) {
         long errors = problems.stream().filter(Problem::isError).count();
         return printRunBlockedError(
-                CountFormatter.format(errors, "problem blocks", "problems block") + " the run; nothing was changed",
+                CountFormatter.format(errors, "problem blocks", "problems block") + " the run; nothing was changed"
+                        + describeProbeCaveat(),
                 code);
     }
 

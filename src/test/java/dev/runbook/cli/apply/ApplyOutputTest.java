@@ -176,6 +176,24 @@ class ApplyOutputTest {
         assertThat(directory.resolve("ran")).exists();
     }
 
+    @Test
+    void mentionsProbeThatRanBeforeRefusal() throws Exception {
+        assertThat(apply(
+                        "{hosts: web1, probes: {p: {argv: [/bin/false]}}, steps: [debug: x]}",
+                        CONFIRMED,
+                        ExitCode.PREFLIGHT))
+                .contains("Nothing was changed, unless a probe has made a change.");
+    }
+
+    @Test
+    void countsNoChangeForCommandThatDeclaresNone() throws Exception {
+        assertThat(apply(
+                        "- {hosts: web1, gather_facts: false, tasks: [{command: echo, changed_when: false}]}",
+                        CONFIRMED,
+                        ExitCode.DONE))
+                .contains("Recap: 0 changed, 1 unchanged");
+    }
+
     private void configure(String... hosts) throws IOException {
         for (var host : hosts) {
             Files.writeString(directory.resolve(host + ".conf"), "port 80");

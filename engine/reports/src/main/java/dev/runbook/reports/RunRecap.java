@@ -38,7 +38,9 @@ public record RunRecap(List<String> changed, List<String> unchanged, List<String
                         var status = step.status(host, index);
                         boolean isUndone = status == RunState.ActionStatus.UNDONE;
                         // A transfer only stages a file for a later action.
-                        if (action.hasEffectToUndo() && !action.isTransfer() && (isUndone || status.hasBegun())) {
+                        boolean isChange =
+                                action.hasEffectToUndo() && !action.isTransfer() && !action.isDeclaredUnchanged();
+                        if (isChange && (isUndone || status.hasBegun())) {
                             boolean remains = !isUndone
                                     && (!undoneSteps.contains(number)
                                             || action.rollbackStrategy() instanceof RollbackStrategy.PermanentChange);

@@ -70,6 +70,25 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
         assertThat(directory.resolve("conf")).hasContent("old");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false", "r.rc == 0, true"})
+    void plansChangeUnlessCommandDeclaresNone(String condition, boolean isPending) throws Exception {
+        try (var prepared = prepare(play("{command: echo, register: r, changed_when: " + condition + "}"))) {
+            assertThat(prepared.plan().hasChanges()).isEqualTo(isPending);
+        }
+    }
+
+    @Test
+    void namesRequestThatMayHaveChangedServer() throws Exception {
+        var request = "{uri: {url: 'http://127.0.0.1:1/', method: %s}, ignore_errors: true}";
+        var result = apply(play(WRITE, request.formatted("GET"), request.formatted("POST"), FAIL));
+
+        assertThat(listRemainingChanges(result))
+                .filteredOn(line -> line.contains("http:"))
+                .containsExactly(
+                        "a request has no undo, so any changes on the server remain: send POST http://127.0.0.1:1/");
+    }
+
     @Test
     void endsRunIfReloadFailsBecauseOfFileThatStays() throws Exception {
         var result = apply(

@@ -53,6 +53,14 @@ public sealed interface Action
         return streamEffects(Effect.HasNoUndo.class).anyMatch(Effect.HasNoUndo::canStopRollback);
     }
 
+    /**
+     * Returns whether the action is a command with {@code changed_when: false}. Reports do not count such a command as a
+     * change, but the safeguards of a run still treat it as one.
+     */
+    default boolean isDeclaredUnchanged() {
+        return hasEffect(Effect.HasNoUndo.class) && !canStopRollback();
+    }
+
     /** Returns whether only root can perform the action, whatever the permissions of the files on the host are. */
     default boolean requiresRoot() {
         return false;

@@ -138,6 +138,11 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
                 .values()
                 .forEach(step -> step.actions().forEach((host, actions) -> {
                     for (int index = 0; index < actions.size(); index++) {
+                        if (changesOtherSystem(actions.get(index))
+                                && step.status(host, index).hasBegun()) {
+                            remains.add("a request has no undo, so any changes on the server remain: "
+                                    + actions.get(index).describe());
+                        }
                         boolean isDescribed = state.rollbackScope().isPresent()
                                 && actions.get(index).hasEffect(Effect.HasNoUndo.class);
                         if (actions.get(index).rollbackStrategy()
@@ -156,6 +161,11 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
                 }));
         // Report a change only once, even if it remains on several hosts.
         return remains.stream().distinct().toList();
+    }
+
+    /** Returns whether the action is a request, such as a POST, that changes a server but not its own host. */
+    private static boolean changesOtherSystem(Action action) {
+        return action.hasEffect(Effect.RunsCommand.class) && !action.changesHostState() && !action.isObservation();
     }
 
     /** Returns every undo action that the given actions could require, in execution order. */

@@ -32,6 +32,7 @@ public record Plan(RunIdentity run, String runbook, List<PlannedStep> steps, Fac
                 .flatMap(step -> step.hosts().values().stream())
                 .flatMap(host -> host.actions().stream())
                 .anyMatch(action -> action.changesHostState()
+                        && !action.isDeclaredUnchanged()
                         && (action.hasEffectToUndo() || !action.effects().isEmpty()));
     }
 
