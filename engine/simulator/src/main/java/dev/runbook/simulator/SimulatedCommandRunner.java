@@ -9,6 +9,7 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.SecretMasker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,11 +66,12 @@ final class SimulatedCommandRunner {
             return createUnchangedResult();
         }
         var argv = program.argv();
+        var shown = program.isConcealed() ? List.of(SecretMasker.MASK) : argv;
         switch (argv.getFirst()) {
             case "true" -> {}
             case "false" -> {
                 completed.remove(number);
-                var line = String.join(" ", argv);
+                var line = String.join(" ", shown);
                 return new ActionResult.FailedResult(
                         new OperationFailure(
                                 "`" + line + "` exited with status 1", Optional.of(line), OptionalInt.of(1), ""),
@@ -78,13 +80,13 @@ final class SimulatedCommandRunner {
             case "systemctl" -> {
                 if (argv.size() != 3
                         || !controlUnit.test(argv.get(1), argv.getLast().replaceFirst("(\\.service)?$", ".service"))) {
-                    recordAssumption(argv, "assuming that the command succeeds and does what its step describes");
+                    recordAssumption(shown, "assuming that the command succeeds and does what its step describes");
                 }
             }
             default -> {
                 if (!new SimulatedFileCommands(tree).run(argv)) {
                     hasUnknownEffects |= program.changesHostState();
-                    recordAssumption(argv, "assuming that the command succeeds and does what its step describes");
+                    recordAssumption(shown, "assuming that the command succeeds and does what its step describes");
                 }
             }
         }

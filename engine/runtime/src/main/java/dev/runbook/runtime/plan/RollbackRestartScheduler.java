@@ -373,7 +373,7 @@ public final class RollbackRestartScheduler {
                         && command.options().isPresent()
                         && command.effect() instanceof RunCommandAction.CommandSideEffect.ReversibleSideEffect(var undo)
                         && !undo.equals(RunCommandAction.NO_UNDO_COMMAND)
-                ? Optional.of(new UndoCommand(command.argv(), command.workingDirectory(), undo))
+                ? Optional.of(new UndoCommand(command.argv(), command.workingDirectory(), undo, command.isConcealed()))
                 : Optional.empty();
     }
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * The undo of a {@code command} step, and what its text reveals about the state that it needs. The rules are documented
  * in docs/reference/services.md.
  */
-record UndoCommand(List<String> command, Optional<String> workingDirectory, List<String> argv) {
+record UndoCommand(List<String> command, Optional<String> workingDirectory, List<String> argv, boolean isConcealed) {
     private static final Pattern RELOAD = Pattern.compile("([a-z-]+-)?(reload|restart)|--reload|-?(SIG)?HUP");
     private static final Pattern SEVERAL_COMMANDS = Pattern.compile("[;&|\\n]");
     private static final Set<String> REMOVALS = Set.of("stop", "--now", "remove", "purge", "erase", "uninstall");
@@ -57,7 +57,7 @@ record UndoCommand(List<String> command, Optional<String> workingDirectory, List
     }
 
     String describe() {
-        return "`" + CommandText.formatCommandLine(argv) + "`";
+        return isConcealed ? "that `no_log` hides" : "`" + CommandText.formatCommandLine(argv) + "`";
     }
 
     /** Splits the arguments as a shell roughly would, so that the words of an {@code sh -c} script count too. */
