@@ -2,16 +2,25 @@ package dev.runbook.runner;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.transport.RetentionRecords;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /** Collects the changes of a finished run that are still in effect and have an undo, on one host or on several. */
 final class RunFootprint {
+    /** The end of a name, from its first word with a digit. That is usually a version, a commit or a time. */
+    private static final Pattern NUMBERED_SUFFIX = Pattern.compile("[A-Za-z]*\\d[^/ ]*");
+
+    /** The end of a name, from a date or a Unix time. */
+    private static final Pattern DATED_SUFFIX = Pattern.compile("(\\d{8}|\\d{4}-\\d\\d-\\d\\d)[^/]*");
+
     private final SortedSet<String> kinds = new TreeSet<>();
     private final Set<String> subjects = new HashSet<>();
     private final Set<String> originals = new HashSet<>();
@@ -26,7 +35,10 @@ final class RunFootprint {
         return subjects;
     }
 
-    /** Returns the paths and hosts whose earlier state the run retains. */
+    /**
+     * Returns the things whose earlier state the run retains. Names that differ in every run, such as those of releases,
+     * count as one thing, because the runs of a schedule would otherwise not expire.
+     */
     Set<String> originals() {
         return originals;
     }
@@ -57,8 +69,16 @@ final class RunFootprint {
             if (undo instanceof RunCommandAction command && command.argv().equals(RunCommandAction.NO_UNDO_COMMAND)) {
                 continue;
             }
-            // A restart has the same undo action as a start or a stop, but leaves the service as it was.
-            kinds.add(action.hasEffect(Effect.RestartsService.class) ? "restart" : undo.kind());
+            // A restart has the same undo action as a start or a stop, but leaves the service as it was. It has no
+            // subject, because unrelated projects restart the same service.
+            if (restartsOrReloads(action)) {
+                kinds.add("restart");
+                continue;
+            }
+            kinds.add(undo.kind());
+            if (undo instanceof PluginAction) {
+                originals.add(maskNumbers(undo.describe()));
+            }
             // The path of an action may be a directory that several projects write to. The host knows the exact paths.
             if (!action.hasEffect(Effect.WritesIntoDirectory.class)) {
                 subjects.add(undo.describe());
@@ -66,16 +86,38 @@ final class RunFootprint {
         }
     }
 
+    private static boolean restartsOrReloads(Action action) {
+        return action.hasEffect(Effect.RestartsService.class)
+                || (action instanceof SystemdUnitAction.SetUnitState change
+                        && change.state() == SystemdUnitAction.DesiredState.RELOADED);
+    }
+
     /** Adds the paths that a host has recorded. */
     void addPaths(RetentionRecords records) {
         subjects.addAll(records.created());
         subjects.addAll(records.modified());
         subjects.addAll(records.removed());
-        for (var path : records.modified()) {
-            if (!isAtOrBelow(path, records.created())) {
-                originals.add(path);
+        for (var path : records.created()) {
+            var parent = path.substring(0, Math.max(0, path.lastIndexOf('/')));
+            if (!isAtOrBelow(parent, records.created())) {
+                originals.add(maskNumbers(path));
             }
         }
+        for (var path : records.modified()) {
+            if (!isAtOrBelow(path, records.created())) {
+                // The first name keeps node1.conf apart from node2.conf. The second matches the run that created it.
+                originals.add("modified " + DATED_SUFFIX.matcher(path).replaceAll("*"));
+                originals.add(maskNumbers(path));
+            }
+        }
+        for (var path : records.removed()) {
+            // A path that was also created may have been removed first, so it counts too.
+            originals.add("removed " + maskNumbers(path));
+        }
+    }
+
+    private static String maskNumbers(String text) {
+        return NUMBERED_SUFFIX.matcher(text).replaceAll("*");
     }
 
     private static boolean isAtOrBelow(String path, Set<String> roots) {

@@ -117,6 +117,9 @@ class RunRetentionTest {
         Files.writeString(work.resolve("rare"), "original");
         var otherProject = apply("state", "copy: {dest: WORK/other, content: new}");
         var withRareChange = apply("state", WRITE, "copy: {dest: WORK/rare, content: new}");
+        Files.createDirectories(work.resolve("uploads/photos"));
+        var withRemoval = apply("state", WRITE, "file: {path: WORK/uploads, state: absent}");
+        var withNewFile = apply("state", WRITE, "copy: {dest: WORK/added, content: new}");
         var failed = apply("state", WRITE, FAIL);
         assertThat(failed.outcome()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
         var unfinished = apply("state", WRITE, "commit:", FAIL);
@@ -128,7 +131,8 @@ class RunRetentionTest {
         assertThat(findPathsOf(oldest)).isEmpty();
         assertThat(listRuns("host")).containsAll(kept);
         assertThat(listRuns("state")).containsAll(kept);
-        List.of(otherProject, withRareChange, failed, unfinished).forEach(this::assertKept);
+        List.of(otherProject, withRareChange, withRemoval, withNewFile, failed, unfinished)
+                .forEach(this::assertKept);
 
         clock = Clock.offset(clock, Duration.ofDays(366));
         apply("state", WRITE);
@@ -147,15 +151,33 @@ class RunRetentionTest {
             "copy: {dest: 'WORK/release-{{ run.id | replace(\"-\", \"\") }}', content: new}"
         };
         var moved = apply("first", steps);
+        Files.createDirectory(work.resolve(data));
         var oldest = apply("second", steps);
 
         for (int hour = 0; hour < LIMIT; hour++) {
+            Files.createDirectory(work.resolve(data));
             apply("state" + hour, steps);
         }
 
         assertThat(listRuns("host")).hasSize(LIMIT + 1).doesNotContain(oldest.run());
         assertThat(findPathsOf(oldest)).allMatch(path -> path.startsWith(directory.resolve("second")));
         assertThat(findPathsOf(moved)).anyMatch(path -> path.endsWith("ONLY-COPY"));
+    }
+
+    @Test
+    void limitsRunsThatRotateDatedFiles() throws Exception {
+        Files.createFile(work.resolve("dump-2026-01-10.sql"));
+        for (int day = 11; day <= 11 + LIMIT; day++) {
+            var dump = Files.writeString(work.resolve("dump-2026-01-" + day + ".sql"), "rows");
+            apply(
+                    "state",
+                    WRITE,
+                    "file: {path: " + dump + ", mode: '0400'}",
+                    "file: {path: WORK/dump-2026-01-" + (day - 1) + ".sql, state: absent}");
+        }
+
+        assertThat(listRuns("host")).hasSize(LIMIT);
+        assertThat(listRuns("state")).hasSize(LIMIT);
     }
 
     @Test
