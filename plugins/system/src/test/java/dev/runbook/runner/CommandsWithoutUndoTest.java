@@ -104,6 +104,18 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
     }
 
     @Test
+    void letsCommandFinishAfterFailureOnAnotherHost() throws Exception {
+        Files.writeString(directory.resolve("a.sh"), "touch started; sleep 2; touch finished");
+        Files.writeString(directory.resolve("b.sh"), "until [ -e started ]; do sleep 0.1; done; false");
+
+        var result = apply(play("{command: 'sh {{ inventory_hostname }}.sh', args: {chdir: DIR}}")
+                .replace("hosts: a", "hosts: 'a,b'"));
+
+        assertThat(directory.resolve("finished")).exists();
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.StoppedAtCheckpointOutcome.class);
+    }
+
+    @Test
     void refusesUndoThatIsNotText() throws Exception {
         assertThat(plan(play("{command: echo, vars: {runbook_undo: true}}")))
                 .isNotInstanceOf(PlanResult.PreparedPlan.class);

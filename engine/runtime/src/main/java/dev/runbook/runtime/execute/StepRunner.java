@@ -35,7 +35,8 @@ record StepRunner(
     enum FailureScope {
         /**
          * A failure on one host cancels the actions on all other hosts, because those actions may be waiting for a
-         * state that the rollback is about to undo.
+         * state that the rollback is about to undo. A command without an undo may finish, because nothing could
+         * repair its half-done work.
          */
         ALL_HOSTS,
         /** A failure affects only its own host, and the other hosts continue. */
@@ -52,8 +53,12 @@ record StepRunner(
     SequencedMap<String, StopCause> execute(
             Map<String, List<PendingAction>> pending, FailureScope scope, Consumer<RunEvent.ActionEnded> results) {
         var failures = Collections.synchronizedMap(new LinkedHashMap<String, StopCause>());
-        var activeHosts = ConcurrentHashMap.<String>newKeySet();
-        activeHosts.addAll(pending.keySet());
+        var cancellableHosts = ConcurrentHashMap.<String>newKeySet();
+        pending.forEach((host, actions) -> {
+            if (actions.stream().noneMatch(each -> each.action().canStopRollback())) {
+                cancellableHosts.add(host);
+            }
+        });
         NodeSet.runInParallel(pending.keySet(), host -> {
             var hostActions = pending.getOrDefault(host, List.of());
             Optional<StopCause> cause = Optional.empty();
@@ -64,12 +69,12 @@ record StepRunner(
                 cause = new HostRunner(host, results)
                         .execute(hostActions, remaining -> awaitReconnect(host, remaining, scope, failures));
             }
-            activeHosts.remove(host);
+            cancellableHosts.remove(host);
             cause.ifPresent(failureCause -> {
                 boolean first = failures.isEmpty();
                 failures.put(host, failureCause);
                 if (first && scope == FailureScope.ALL_HOSTS) {
-                    fleet.cancel(activeHosts);
+                    fleet.cancel(cancellableHosts);
                 }
             });
             return cause;
