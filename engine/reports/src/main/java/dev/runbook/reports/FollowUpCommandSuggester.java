@@ -12,7 +12,7 @@ import dev.runbook.runtime.journal.RunState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -185,11 +185,7 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
     }
 
     private List<FollowUp> suggestSkippingUnreachableHosts(RunOutcome.ManualInterventionOutcome stuck) {
-        var hosts = stuck.unresolvedActions().stream()
-                .map(RunOutcome.UnresolvedAction::host)
-                .filter(stuck.unreachable()::contains)
-                .distinct()
-                .collect(Collectors.joining(","));
+        var hosts = String.join(",", new TreeSet<>(stuck.unreachable()));
         if (hosts.isEmpty()) {
             return List.of();
         }

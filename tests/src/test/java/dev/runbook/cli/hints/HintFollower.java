@@ -56,10 +56,10 @@ final class HintFollower {
         }
         boolean hasApplied = command.startsWith("runbook apply");
         if (hasApplied || site.listLostHosts().isEmpty()) {
-            // Status 3 is also the end of a rollback that stops at a command without an undo.
+            // A resumed rollback exits with status 1, or with 3 if it stops at a command without an undo.
             assertThat(result.exitCode())
                     .as("last status in%n%s", transcript)
-                    .isIn(hasApplied ? List.of(0) : List.of(0, 3));
+                    .isIn(hasApplied ? List.of(0) : List.of(0, 1, 3));
         }
         return hasApplied;
     }

@@ -250,7 +250,7 @@ public record ReportSummary(
         // The journal does not record which hosts were unreachable, so a report that is built from the journal shows a
         // placeholder for the host names.
         var down = data.outcome().orElse(null) instanceof RunOutcome.ManualInterventionOutcome stuck
-                ? hosts.stream().filter(stuck.unreachable()::contains).toList()
+                ? stuck.unreachable().stream().sorted().toList()
                 : List.of("HOST");
         var next = new ArrayList<Recommendation>();
         next.add(new Recommendation(

@@ -482,7 +482,9 @@ public final class RunExecutor {
             // A takeover that finds this note on no host judges the commands again.
             var _ = locks.appendNoteOnAllHosts(RunProgressJournalEntries.formatRollbackStopEntry(stop.get()));
         }
+        // A host that returns later must learn of the rollback, even if the other hosts had nothing to undo.
         if (wasCommitting
+                || !locks.lockFailuresByHost().isEmpty()
                 || log.state().undoableSteps().values().stream()
                         .anyMatch(step -> RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles()))) {
             // Ignore unreachable hosts here, because the rollback reports them.
@@ -512,6 +514,8 @@ public final class RunExecutor {
         }
         var unreachable = new HashSet<>(result.unreachable());
         unreachable.removeAll(reachable);
+        // A new run must also leave out the lost hosts that have nothing to undo.
+        unreachable.addAll(locks.lockFailuresByHost().keySet());
         return interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
                 ? new RunOutcome.InterruptedOutcome(cause)
                 : new RunOutcome.ManualInterventionOutcome(cause, false, result.unresolvedActions(), unreachable);

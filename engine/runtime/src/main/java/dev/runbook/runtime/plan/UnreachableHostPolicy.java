@@ -71,10 +71,14 @@ public final class UnreachableHostPolicy {
         var absent = new LinkedHashSet<String>();
         undeclared.forEach(problem -> absent.add(extractHostName(problem)));
         if (!undeclared.isEmpty() && (strict || !canSkipHosts(loaded, absent))) {
+            // The option can be given only once, so every hint names all hosts.
+            var toDeclare = new LinkedHashSet<>(loaded.unreachable());
+            toDeclare.addAll(absent);
+            toDeclare.removeAll(up);
             return new UnreachableHostDecision.AbortDecision(undeclared.stream()
                     .map(problem -> loaded.requiresHost(extractHostName(problem))
                             ? problem.withHint(problem.next() + "; this runbook cannot run without the host")
-                            : withUnreachableHint(problem))
+                            : withUnreachableHint(problem, toDeclare))
                     .toList());
         }
         var down = new LinkedHashSet<>(loaded.unreachable());
@@ -116,12 +120,12 @@ public final class UnreachableHostPolicy {
                         + " changed along with the others. If the host must not be used, power it off first");
     }
 
-    private static Problem withUnreachableHint(Problem unreachable) {
+    private static Problem withUnreachableHint(Problem unreachable, Set<String> toDeclare) {
         if (UNUSABLE_HOST_CODES.contains(unreachable.code())) {
             return unreachable;
         }
         return unreachable.withHint(unreachable.next() + "; if the host is down, pass `--unreachable "
-                + extractHostName(unreachable) + "` to continue without it");
+                + String.join(",", toDeclare) + "` to continue without it");
     }
 
     private static Problem createSkippedHostWarning(String host, Optional<Problem> cause) {

@@ -57,7 +57,7 @@ class UnreachableHostPolicyTest {
         assertThat(rejectionMessages(decide("restore.yml", "cp3", factsForHosts("cp1"))))
                 .singleElement()
                 .asString()
-                .contains("cp2", "`--unreachable cp2`");
+                .contains("cp2", "`--unreachable cp3,cp2`");
     }
 
     @Test
