@@ -24,6 +24,7 @@ import dev.runbook.language.RunbookLoader;
 import dev.runbook.language.expression.ExpressionErrors;
 import dev.runbook.language.expression.ExpressionScope;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -116,10 +117,21 @@ final class Expansion {
             return List.of(getState(new InventoryHost("example", List.of(), Map.of(), settings)));
         }
         pattern.select(inventory).problems().forEach(problem -> problems.add(problem.asWarning()));
-        return pattern.selectHostsWithinLimit(inventory, loaded.limit()).stream()
-                .filter(host -> !loaded.unreachable().contains(host.name()) && checkConnection(host))
-                .map(this::getState)
-                .toList();
+        var selected = new ArrayList<HostState>();
+        for (var host : pattern.selectHostsWithinLimit(inventory, loaded.limit())) {
+            if (loaded.unreachable().contains(host.name())) {
+                // No batch of a serial play has the host, so only this warning shows that the run leaves it out.
+                problems.add(Problem.onHost(
+                                host.name(),
+                                "declared-unreachable",
+                                "skipping this host because it is declared unreachable",
+                                "")
+                        .asWarning());
+            } else if (checkConnection(host)) {
+                selected.add(getState(host));
+            }
+        }
+        return selected;
     }
 
     boolean checkConnection(InventoryHost host) {

@@ -310,7 +310,8 @@ final class RunJournalLocator {
         var run = request.run();
         var first = loadStoredPlan(host, run);
         var began = first.began();
-        try (var fleet = openHostConnections(began.hosts())) {
+        // The notices would repeat those for the first host.
+        try (var fleet = openHostConnections(began.hosts(), problems -> listener.onProblems(problems))) {
             var collected = collectStoredPlan(fleet, first.sha256()).orElse(first);
             var local = new StoredPlanTrust(collected, store).findInLocalJournal(fleet);
             var planned = local.orElse(collected);
@@ -462,8 +463,9 @@ final class RunJournalLocator {
         return new LookupAbortedException(new TakeoverResult.RefusedTakeover());
     }
 
-    private NodeSet openHostConnections(List<String> names) throws UsageException, IOException, LookupAbortedException {
-        return new InventoryHostConnector(request.inventory(), engine.connector(), listener)
+    private NodeSet openHostConnections(List<String> names, PlanListener messages)
+            throws UsageException, IOException, LookupAbortedException {
+        return new InventoryHostConnector(request.inventory(), engine.connector(), messages)
                 .openForRun(request.run(), names)
                 .orElseThrow(() -> new LookupAbortedException(new TakeoverResult.CancelledTakeover()));
     }
@@ -522,7 +524,7 @@ final class RunJournalLocator {
     }
 
     private StoredPlan loadStoredPlan(String host, String run) throws UsageException, LookupAbortedException {
-        try (var fleet = openHostConnections(List.of(host));
+        try (var fleet = openHostConnections(List.of(host), listener);
                 var _ = listener.onWaitingForHosts(fleet)) {
             var found = RunOwnershipTransfer.readStoredPlan(fleet.node(host), run);
             if (found.isEmpty()) {

@@ -91,7 +91,9 @@ final class HintFollower {
     }
 
     private String fillIn(String command) {
-        return command.replace("runbook apply ...", site.formatJob())
+        // The suggestion already has the connection options.
+        var job = site.formatJob().replaceFirst(" --known-hosts .*", "");
+        return command.replace("runbook apply ...", job)
                 .replace("INVENTORY", site.inventory().toString())
                 .replace("HOST", site.listLockedReachableHosts().getFirst());
     }

@@ -122,7 +122,13 @@ public final class Planner {
     }
 
     private PlanningResult plan() {
-        loaded.warnings().forEach(this::reportProblem);
+        // A playbook reports the hosts that it skips, but an earlier warning may also have the reason.
+        var skipped = UnreachableHostPolicy.findHostsDeclaredUnreachable(List.copyOf(problems));
+        for (var warning : loaded.warnings()) {
+            if (Collections.disjoint(skipped, UnreachableHostPolicy.findHostsDeclaredUnreachable(List.of(warning)))) {
+                reportProblem(warning);
+            }
+        }
         var steps = new ArrayList<PlannedStep>();
         var tasksWithoutUndo = new ArrayList<String>();
         boolean previousWasFree = false;
