@@ -3,9 +3,14 @@ package dev.runbook.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.runtime.execute.RunCancellationSignal;
 import dev.runbook.runtime.execute.RunOutcome;
+import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.simulator.prove.ScenarioRunner;
+import dev.runbook.transport.NodeSet;
+import dev.runbook.transport.shell.TestWaits;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,6 +118,32 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
 
         assertThat(directory.resolve("finished")).exists();
         assertThat(result.outcome()).isInstanceOf(RunOutcome.StoppedAtCheckpointOutcome.class);
+    }
+
+    @Test
+    void stopsAtCommandThatUserHasInterrupted() throws Exception {
+        var interrupting = new RunListener() {
+            @Override
+            public void accept(RunEvent event) {}
+
+            @Override
+            public ProgressTracker onRunStarted(NodeSet fleet, RunCancellationSignal interrupt) {
+                Thread.ofVirtual().start(() -> {
+                    TestWaits.waitUntil(Duration.ofMinutes(1), () -> Files.exists(directory.resolve("started")));
+                    interrupt.requestStop(RunCancellationSignal.CancellationMode.ROLL_BACK);
+                });
+                return ProgressTracker.NONE;
+            }
+        };
+
+        try (var plan = prepare(play("copy: {dest: DIR/conf, content: new}", "shell: touch DIR/started; sleep 100"))) {
+            assertThat(engine.apply(plan, interrupting).outcome())
+                    .isInstanceOfSatisfying(
+                            RunOutcome.StoppedAtCheckpointOutcome.class,
+                            stopped -> assertThat(stopped.remainingChanges().getLast())
+                                    .contains("has an unknown outcome"));
+        }
+        assertThat(directory.resolve("conf")).hasContent("new");
     }
 
     @Test

@@ -17,8 +17,10 @@ import java.util.TreeSet;
 
 /**
  * Decides where commands without an undo stop a rollback. Restoring the files around a command whose effect stays could give a state that never existed.
+ *
+ * @param wasCancelled whether the user has stopped the run, which terminates the commands that are running
  */
-record RollbackScopeFinder(NodeSet fleet, RunState state, String run, StopCause cause) {
+record RollbackScopeFinder(NodeSet fleet, RunState state, String run, StopCause cause, boolean wasCancelled) {
     /** The words with which commands.sh reports a command that has left no exit status. */
     private static final String UNKNOWN_OUTCOME = "its outcome is unknown";
 
@@ -69,7 +71,10 @@ record RollbackScopeFinder(NodeSet fleet, RunState state, String run, StopCause 
                 if (command.isPresent() && status.hasBegun()) {
                     var verdict = findEarlierVerdict(number, host)
                             .orElseGet(() -> judge(
-                                    command.get(), hasLostExitStatus(number, host) ? ActionStatus.IN_DOUBT : status));
+                                    command.get(),
+                                    status == ActionStatus.FAILED && hasLostExitStatus(number, host)
+                                            ? ActionStatus.IN_DOUBT
+                                            : status));
                     commands.add(new RollbackScope.Command(number, host, verdict));
                 }
             }
@@ -87,6 +92,12 @@ record RollbackScopeFinder(NodeSet fleet, RunState state, String run, StopCause 
     }
 
     private boolean hasLostExitStatus(int step, String host) {
+        if (wasCancelled
+                && cause instanceof StopCause.StopRequested
+                && !state.finished().contains(step)) {
+            // The status of a terminated command does not say how much of its work is done.
+            return true;
+        }
         return cause instanceof StopCause.ActionFailed failed
                 && failed.step() == step
                 && failed.host().equals(host)

@@ -466,8 +466,11 @@ public final class RunExecutor {
         if (log.state().phase() == RunState.RunPhase.PAUSED) {
             return stopAtCheckpoint(cause, log.state().findLastCheckpoint().orElseThrow());
         }
+        boolean wasCancelled = interrupt.requestedMode() != RunCancellationSignal.CancellationMode.NONE;
         var began = new RunEvent.RollbackBegan(
-                clock.instant(), cause, new RollbackScopeFinder(fleet, log.state(), claim.run(), cause).findScope());
+                clock.instant(),
+                cause,
+                new RollbackScopeFinder(fleet, log.state(), claim.run(), cause, wasCancelled).findScope());
         var denied = log.state().phase() == RunState.RunPhase.BACKWARD
                 ? Optional.<String>empty()
                 : new RollbackPrecheck(fleet).findRollbackBlocker(log.state().applyEvent(began));

@@ -215,7 +215,7 @@ public final class RunOwnershipTransfer {
         if (end.isPresent() && state.cause().isPresent()) {
             // No rollback follows that would judge the commands without an undo, and the result must name them.
             var cause = state.cause().get();
-            new RollbackScopeFinder(fleet, JournalFile.replayEvents(events), run, cause)
+            new RollbackScopeFinder(fleet, JournalFile.replayEvents(events), run, cause, /* wasCancelled= */ false)
                     .findScope()
                     .filter(scope -> scope.stopStep().equals(state.findStoppingCommand()))
                     .ifPresent(scope -> events.add(new RunEvent.RollbackBegan(since, cause, Optional.of(scope))));
