@@ -48,6 +48,15 @@ record DiscoveredCluster(
         return conflicts.isEmpty() ? List.of() : explainRefusal(conflicts);
     }
 
+    /**
+     * Returns whether the conflicts are those of a working cluster with replaced hosts. Such hosts no longer respond, but
+     * stay in the {@code --initial-cluster} of their peers.
+     */
+    boolean isReadableDespite(List<MembershipConflict> conflicts) {
+        return hosts.hasLeaderAmongSeveralMembers()
+                && conflicts.stream().allMatch(conflict -> conflict.kind() == Kind.UNCHECKED);
+    }
+
     static List<Problem> describe(List<MembershipConflict> conflicts) {
         return conflicts.stream()
                 .map(conflict -> Problem.onHost(

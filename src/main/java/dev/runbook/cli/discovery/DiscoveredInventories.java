@@ -5,6 +5,7 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.Mixins;
 import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cluster.discovery.ClusterDiscoverer.DiscoveryResult;
@@ -21,6 +22,9 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Replaces each {@code -i [USER@]HOST} of a command with an inventory file of the cluster that the host belongs to. */
 public final class DiscoveredInventories {
+    private static final Set<String> READING_COMMANDS = Set.of("doctor", "history", "facts");
+    private static final Set<String> BACKUP_RUNBOOKS = Set.of("backup.yml", "backup-offsite.yml");
+
     private DiscoveredInventories() {}
 
     /** Discovers and saves the inventories. Returns an exit code if a discovery failed and its reason was printed. */
@@ -35,6 +39,9 @@ public final class DiscoveredInventories {
         for (int index = 0; index < inventories.size(); index++) {
             var host = inventories.get(index).toString();
             if (!InventoryOptions.isHost(host)) {
+                if (runsRunbook && !connections.get().simulate()) {
+                    addLoneMemberCheck(command, inventories.get(index), connections.get());
+                }
                 continue;
             }
             if (command.commandLine().getParseResult().hasMatchedOption("--simulate")) {
@@ -69,13 +76,14 @@ public final class DiscoveredInventories {
                         inventories.set(index, save(terminal, cluster, runsRunbook));
                         Mixins.find(command, InventoryOptions.class)
                                 .ifPresent(options -> options.addCheck(cluster::checkSnapshots));
+                    } else if (onlyReadsCluster(command) && cluster.isReadableDespite(conflicts)) {
+                        printAsWarnings(terminal, conflicts);
+                        inventories.set(index, save(terminal, cluster, runsRunbook));
                     } else if (command.name().equals("doctor")
                             && conflicts.stream().allMatch(MembershipConflict::isConfirmedPeer)) {
                         // A diagnosis changes nothing, and needs both sides of a split to tell which side has the data.
                         var file = cluster.saveAllHosts(conflicts);
-                        terminal.printProblems(DiscoveredCluster.describe(conflicts).stream()
-                                .map(Problem::asWarning)
-                                .toList());
+                        printAsWarnings(terminal, conflicts);
                         terminal.printNote("The diagnosis includes these hosts. Saved the inventory as " + file);
                         inventories.set(index, file);
                     } else {
@@ -91,6 +99,32 @@ public final class DiscoveredInventories {
         }
         option.setValue(inventories);
         return Optional.empty();
+    }
+
+    private static void addLoneMemberCheck(CommandSpec command, Path inventory, ConnectionOptions connections)
+            throws UsageException {
+        var member = SavedInventories.findLoneMember(inventory);
+        if (member.isPresent()) {
+            var terminal = Terminal.forCurrentProcess(
+                    Mixins.find(command, OutputOptions.class).orElseThrow());
+            var check = new LoneMemberCheck(
+                    member.get(), connections, terminal, new RepeatedCommand(command, inventory.toString()));
+            Mixins.find(command, InventoryOptions.class).ifPresent(options -> options.addCheck(check));
+        }
+    }
+
+    private static boolean onlyReadsCluster(CommandSpec command) {
+        var runbook =
+                Mixins.find(command, RunbookTargetOptions.class).flatMap(RunbookTargetOptions::findShippedRunbook);
+        return runbook.isPresent()
+                ? BACKUP_RUNBOOKS.contains(String.valueOf(runbook.get().getFileName()))
+                : READING_COMMANDS.contains(command.name());
+    }
+
+    private static void printAsWarnings(Terminal terminal, List<MembershipConflict> conflicts) {
+        terminal.printProblems(DiscoveredCluster.describe(conflicts).stream()
+                .map(Problem::asWarning)
+                .toList());
     }
 
     private static Path save(Terminal terminal, DiscoveredCluster cluster, boolean printsInventory)

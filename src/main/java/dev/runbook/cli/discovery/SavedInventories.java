@@ -7,6 +7,7 @@ import dev.runbook.cli.terminal.AtomicFile;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cluster.discovery.InventoryRenderer;
 import dev.runbook.cluster.discovery.MemberReference;
+import dev.runbook.inventory.InventoryHost;
 import dev.runbook.language.RunbookLoader;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
@@ -72,6 +73,19 @@ final class SavedInventories {
             }
         }
         return references;
+    }
+
+    /** Returns the etcd host of a saved inventory that has exactly one. Returns empty for any other file. */
+    static Optional<InventoryHost> findLoneMember(Path file) throws UsageException {
+        var directory = StateDirectory.resolveInventoryDirectory().normalize();
+        if (!directory.equals(file.toAbsolutePath().normalize().getParent())) {
+            return Optional.empty();
+        }
+        // The command itself reports an invalid inventory.
+        var members = RunbookLoader.loadInventory(RunbookTargetOptions.buildInventoryRequest(List.of(file)))
+                .inventory()
+                .listHostsInGroup("etcd");
+        return members.size() == 1 ? Optional.of(members.getFirst()) : Optional.empty();
     }
 
     private static List<Path> listFiles() throws UsageException {

@@ -83,6 +83,15 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         return new SshLoginSettings(List.copyOf(variables.values()), Map.copyOf(secrets), options);
     }
 
+    /** Reads the login settings back from a host of a saved inventory. */
+    static SshLoginSettings fromSavedHost(InventoryHost host, ConnectionOptions options) {
+        var variables = new ArrayList<ConnectionVariable>();
+        for (var name : List.of(USER, PORT, KEY, BECOME)) {
+            host.variableText(name).ifPresent(value -> variables.add(new ConnectionVariable(name, value, "")));
+        }
+        return new SshLoginSettings(List.copyOf(variables), Map.of(), options);
+    }
+
     /** Returns the user from the SSH configuration of a host. The other hosts may have no entry of their own. */
     private static Optional<String> findConfiguredUser(String host) {
         var environment = RunbookTargetOptions.readProcessEnvironment();

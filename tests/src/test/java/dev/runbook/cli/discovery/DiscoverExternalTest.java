@@ -3,6 +3,7 @@ package dev.runbook.cli.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.DebianSuite;
@@ -128,6 +129,22 @@ class DiscoverExternalTest {
                 .contains("cannot be checked", "the snapshot " + snapshot, second.address(), third.address())
                 .doesNotContainPattern("`runbook [^`]*--accept-new-host-keys");
         assertThat(Files.readAllLines(knownHosts)).hasSize(1);
+
+        // A suggested command names the saved inventory, which has only the first host.
+        try (var saved = Files.newDirectoryStream(operator.state().resolve("inventories"), "*.yml")) {
+            var suggested = new CliRunner(operator.state())
+                    .run(
+                            "apply",
+                            "restore",
+                            "-y",
+                            "-i",
+                            saved.iterator().next().toString(),
+                            "-e",
+                            "snapshot=" + snapshot,
+                            "--known-hosts=" + operator.knownHosts());
+            assertThat(suggested.expect(ExitCode.PREFLIGHT).stderr())
+                    .contains("member etcd2 serves outside", "belong to one cluster");
+        }
         runOn(first, "test ! -e /var/lib/etcd/default/member");
     }
 
@@ -168,6 +185,8 @@ class DiscoverExternalTest {
 
         assertThat(refusal.expect(ExitCode.PREFLIGHT).stderr()).contains("cannot be checked", "--initial-cluster on ");
         operator.follow(refusal, "consists only of etcd1, etcd2").expect(ExitCode.DONE);
+        var backup = operator.run(first, "apply", "backup", "-y", "-e", "to=" + snapshot.resolveSibling("later.db"));
+        assertThat(backup.expect(ExitCode.DONE).stderr()).contains("cannot be checked");
         assertThat(operator.run(first, "plan", "site.yml", "-e", "pin=canary").toString())
                 .contains("@FILE-WITH-pin")
                 .doesNotContain("canary");

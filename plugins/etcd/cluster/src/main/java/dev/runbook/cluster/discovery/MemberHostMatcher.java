@@ -85,6 +85,17 @@ public final class MemberHostMatcher {
                 });
     }
 
+    /** Returns whether several voting members have elected a leader, which rules out one member that started anew. */
+    public boolean hasLeaderAmongSeveralMembers() {
+        long voters = membership.members().stream()
+                .filter(member -> !member.learner())
+                .count();
+        return voters > 1
+                && queriedHosts.values().stream()
+                        .flatMap(host -> host.findMemberStatusIfLeaderKnown().stream())
+                        .anyMatch(status -> membership.clusterId().equals(Optional.of(status.clusterId())));
+    }
+
     Optional<String> seedAddress() {
         return seedAddress;
     }

@@ -110,6 +110,23 @@ class DiscoveredInventoryTest {
     }
 
     @Test
+    void confirmsOnlyListOfSeveralMembersWithLeader() {
+        var list = roster(STACKED);
+        var several = new MemberHostMatcher(list, _ -> false);
+        var alone = new MemberHostMatcher(
+                new ClusterMembership(
+                        list.source(), list.clusterId(), list.members().subList(0, 1), List.of(), List.of()),
+                _ -> false);
+        assertThat(several.hasLeaderAmongSeveralMembers()).isFalse();
+
+        several.addSeedHost("cp1", host(1));
+        alone.addSeedHost("cp1", host(1));
+
+        assertThat(several.hasLeaderAmongSeveralMembers()).isTrue();
+        assertThat(alone.hasLeaderAmongSeveralMembers()).isFalse();
+    }
+
+    @Test
     void givesNoHostTheNameOfTheController() {
         var member = new MemberStatusResult.ClusterMember("1", "localhost", List.of("https://10.0.0.1:2380"), false);
         var membership = new ClusterMembership("", Optional.empty(), List.of(member), List.of(), List.of());
