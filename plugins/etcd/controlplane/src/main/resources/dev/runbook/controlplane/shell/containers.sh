@@ -220,8 +220,9 @@ rb_is_stop_wait_over() { # name timeout...
     return 1
 }
 
+# Only the controller knows the options that a command to resume the run needs.
 rb_fail_still_running() {
     rb_name=${rb_running_names##* }
     rb_fail "container$rb_running_names is still running after $rb_kubelet was stopped and the runtime was asked to stop the container. On this" \
-        "host, run: $(rb_print_stop_commands "$rb_name"). Then, on the controller, run: runbook resume $rb_run_id"
+        "host, run: $(rb_print_stop_commands "$rb_name"). Then resume run $rb_run_id on the controller"
 }

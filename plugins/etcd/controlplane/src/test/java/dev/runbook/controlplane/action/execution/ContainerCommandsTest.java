@@ -239,7 +239,7 @@ class ContainerCommandsTest extends FakeCommandsTestBase {
                                         "container etcd is still running after kubelet.service was stopped",
                                         "crictl ps --label io.kubernetes.container.name=etcd, then crictl stop"
                                                 + " --timeout 30 ID",
-                                        "runbook resume r1"));
+                                        "resume run r1 on the controller"));
         assertThat(directory.resolve("kubelet")).exists();
     }
 
