@@ -64,6 +64,22 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
         assertThat(directory.resolve("conf")).hasContent("old");
     }
 
+    /** A log without an exit status is what a host has after it has lost power during the third step. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stopsAtCommandWithoutExitStatus(boolean noLog) throws Exception {
+        var leaveLog = "{shell: cd DIR/host-a/runs/* && touch program-2000.log, changed_when: false}";
+
+        var result = apply(play(WRITE, leaveLog, "{command: echo, no_log: " + noLog + "}"));
+
+        assertThat(result.outcome())
+                .isInstanceOfSatisfying(
+                        RunOutcome.StoppedAtCheckpointOutcome.class,
+                        stopped ->
+                                assertThat(stopped.remainingChanges().getLast()).contains("has an unknown outcome"));
+        assertThat(directory.resolve("conf")).hasContent("new");
+    }
+
     @Test
     void runsUndoFromTaskVariableWithEnvironmentOfTask() throws Exception {
         getFailure(apply(play(

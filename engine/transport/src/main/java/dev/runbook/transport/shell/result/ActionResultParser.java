@@ -19,9 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class ActionResultParser {
     private static final int MAX_FAILURE_OUTPUT_LENGTH = 4096;
 
-    /** The phrases with which the shell library says why a program failed. The rest of its message quotes the command. */
+    /**
+     * The phrases with which the shell library says why a program failed. The rest of its message quotes the command.
+     * A rollback stops at a command if it finds the last phrase, so that phrase must stay complete.
+     */
     private static final Pattern FAILURE_REASON = Pattern.compile(
-            "timed out after \\d+ s|^cancelled|could not be executed|(?:HTTP|exited with) status \\d+|outcome is unknown");
+            "timed out after \\d+ s|^cancelled|could not be executed|(?:HTTP|exited with) status \\d+|its outcome is unknown");
 
     private ActionResultParser() {}
 
