@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,12 +48,8 @@ public final class SudoPasswordProvider {
         }
         if (options.becomePasswordFile().isPresent()) {
             var file = options.becomePasswordFile().get();
-            try (var lines = Files.lines(file)) {
-                return Optional.of(new SensitiveString(lines.findFirst()
-                        .orElseThrow(() -> new UsageException("--become-password-file " + file + " is empty"))));
-            } catch (IOException e) {
-                throw new UsageException("cannot read --become-password-file " + file + ": " + e.getMessage());
-            }
+            // A command may connect several times, but a pipe can be read only once.
+            return options.getOrObtainPassword("--become-password-file", () -> Optional.of(readPasswordFile(file)));
         }
         var command = findPasswordCommand(options);
         if (command.isPresent()) {
@@ -63,6 +60,15 @@ public final class SudoPasswordProvider {
                             () -> Optional.of(command.get().run()));
         }
         return Optional.ofNullable(System.getenv(PASSWORD_VARIABLE)).map(SensitiveString::new);
+    }
+
+    private static SensitiveString readPasswordFile(Path file) throws UsageException {
+        try (var lines = Files.lines(file)) {
+            return new SensitiveString(lines.findFirst()
+                    .orElseThrow(() -> new UsageException("--become-password-file " + file + " is empty")));
+        } catch (IOException e) {
+            throw new UsageException("cannot read --become-password-file " + file + ": " + e.getMessage());
+        }
     }
 
     /**

@@ -27,11 +27,7 @@ record RemoteRunLister(Terminal terminal, InventoryConnectionFactory hosts) {
             return ExitCode.BAD_INPUT;
         }
         try (var fleet = opened.get()) {
-            var openedWithSudo = hosts.hosts().openWithSudoWhereNeeded(fleet);
-            if (openedWithSudo.isEmpty()) {
-                return ExitCode.BAD_INPUT;
-            }
-            try (var withSudo = openedWithSudo.get()) {
+            try (var withSudo = hosts.hosts().openWithSudoWhereNeeded(fleet)) {
                 int count = printRuns(fleet, host);
                 if (withSudo.nodes().isEmpty()) {
                     fleet.node(host).requireAccessToRuns(Node.NO_RUN);

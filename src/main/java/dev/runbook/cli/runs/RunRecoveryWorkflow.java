@@ -120,7 +120,7 @@ record RunRecoveryWorkflow(
         if (!assumeYes && !terminal.confirm(question)) {
             return ExitCode.BAD_INPUT;
         }
-        var opened = engine.connect(run, inventory, terminal::printProblems);
+        var opened = engine.connect(run, inventory, printer());
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT;
         }

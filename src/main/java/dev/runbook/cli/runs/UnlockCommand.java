@@ -52,11 +52,7 @@ public final class UnlockCommand implements Callable<Integer> {
             return ExitCode.BAD_INPUT.number();
         }
         try (var fleet = opened.get()) {
-            var openedWithSudo = hosts.openWithSudoWhereNeeded(fleet);
-            if (openedWithSudo.isEmpty()) {
-                return ExitCode.BAD_INPUT.number();
-            }
-            try (var withSudo = openedWithSudo.get()) {
+            try (var withSudo = hosts.openWithSudoWhereNeeded(fleet)) {
                 var engine = new Engine(StateDirectory.openRunStore(), hosts.connector(), Clock.systemUTC());
                 return new UnlockWorkflow(terminal, engine, fleet, withSudo)
                         .unlock(options.assumeYes(), force)

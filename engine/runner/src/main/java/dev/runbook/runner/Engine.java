@@ -299,6 +299,9 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                     + " longer exist");
         }
         var hosts = new InventoryHostConnector(run.completeInventories(inventory), connector, listener);
+        if (!run.hasEnded() && run.state().plan().isPresent()) {
+            return hosts.openToContinueRun(run.runId(), run.startEvent().hosts());
+        }
         // A run that was refused may have no files on its hosts, so their absence is no reason to try sudo.
         return run.hasEnded() && run.state().plan().isEmpty()
                 ? hosts.open(run.startEvent().hosts())
@@ -352,7 +355,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             store.markSuperseded(run.runId(), later.get());
             listener.onNotice(
                     "Run " + later.get()
-                            + " has since restored the cluster without some hosts. Their files and data are rolled back, but their services are not started.");
+                            + " has since restored the cluster without some hosts. Their files and data are rolled back, but no service is started. A member that starts by itself, at boot or through a running kubelet, is not part of the new cluster, so keep clients away from it until it rejoins.");
         }
         return later.isPresent();
     }

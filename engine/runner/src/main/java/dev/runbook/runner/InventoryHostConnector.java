@@ -38,12 +38,25 @@ public record InventoryHostConnector(RunbookLoadRequest request, HostConnector c
      * used sudo, because {@code become} can also come from a playbook or from the command line.
      */
     public Optional<NodeSet> openForRun(String run, Collection<String> names) throws UsageException {
+        return openForRun(run, names, false);
+    }
+
+    /** Like {@link #openForRun}, but adds sudo only where root has the run, so that the actions of an unprivileged run never execute as root. */
+    Optional<NodeSet> openToContinueRun(String run, Collection<String> names) throws UsageException {
+        return openForRun(run, names, true);
+    }
+
+    private Optional<NodeSet> openForRun(String run, Collection<String> names, boolean requiresRunOfRoot)
+            throws UsageException {
         var hosts = findHosts(names);
         var opened = hosts.isEmpty() ? Optional.<NodeSet>empty() : openNodes(hosts.get());
         if (opened.isEmpty()) {
             return opened;
         }
         var withSudo = findHostsThatNeedSudo(hosts.orElseThrow(), opened.get(), run);
+        if (requiresRunOfRoot) {
+            withSudo = selectHostsWithRun(withSudo, run);
+        }
         if (withSudo.isEmpty()) {
             return opened;
         }
@@ -55,15 +68,38 @@ public record InventoryHostConnector(RunbookLoadRequest request, HostConnector c
         return openNodes(List.copyOf(all.values()));
     }
 
+    private List<InventoryHost> selectHostsWithRun(List<InventoryHost> hosts, String run) throws UsageException {
+        try (var fleet = openNodesOrNone(hosts)) {
+            var hasRun = NodeSet.runInParallel(fleet.nodes().keySet(), host -> hasRun(fleet.node(host), run));
+            return hosts.stream()
+                    .filter(host -> hasRun.getOrDefault(host.name(), false))
+                    .toList();
+        }
+    }
+
+    private boolean hasRun(Node node, String run) {
+        try {
+            return node.listRuns().contains(run);
+        } catch (NodeUnreachableException e) {
+            listener.onNotice(e.formatMessageWithHost(node.name()) + "; " + e.advice());
+            return false;
+        }
+    }
+
     /**
-     * Prepares a second connection, with sudo, to each host on which the given connection may miss a lock or a run. Returns empty after errors in the sudo settings were reported.
+     * Prepares a second connection, with sudo, to each host on which the given connection may miss a lock or a run.
+     * Errors in the sudo settings are reported and result in no connections, so that the lock of the login user can still be released.
      */
-    public Optional<NodeSet> openWithSudoWhereNeeded(NodeSet fleet) throws UsageException {
+    public NodeSet openWithSudoWhereNeeded(NodeSet fleet) throws UsageException {
         var hosts = RunbookLoader.loadInventory(request)
                 .inventory()
                 .findHosts(fleet.nodes().keySet());
-        var withSudo = findHostsThatNeedSudo(hosts, fleet, Node.NO_RUN);
-        return withSudo.isEmpty() ? Optional.of(new NodeSet(new LinkedHashMap<>())) : openNodes(withSudo);
+        return openNodesOrNone(findHostsThatNeedSudo(hosts, fleet, Node.NO_RUN));
+    }
+
+    private NodeSet openNodesOrNone(List<InventoryHost> hosts) throws UsageException {
+        var none = new NodeSet(new LinkedHashMap<>());
+        return hosts.isEmpty() ? none : openNodes(hosts).orElse(none);
     }
 
     /** Returns the hosts with the settings that a task with {@code become} gives them. */
