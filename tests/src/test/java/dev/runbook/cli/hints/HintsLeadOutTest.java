@@ -47,7 +47,7 @@ class HintsLeadOutTest {
 
     static LongStream listSeeds() {
         long first = Long.getLong("seed", 1);
-        return LongStream.range(first, first + Long.getLong("cases", 3));
+        return LongStream.range(first, first + Long.getLong("cases", Job.values().length));
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -66,6 +66,11 @@ class HintsLeadOutTest {
                 "-Dseed=%d: %s killed at %s; lost hosts: %s; lost state: %s%n", seed, job, point, lost, losesState);
 
         var run = site.killJobAt(point);
+        if (point.step() >= 0) {
+            assertThat(site.listLockedReachableHosts())
+                    .as("locked hosts after a kill in a step")
+                    .isNotEmpty();
+        }
         site.loseHosts(lost);
         if (losesState) {
             site.loseControllerState();

@@ -168,8 +168,10 @@ final class IncidentSite implements AutoCloseable {
     List<String> listLockedReachableHosts() {
         return listReachableHosts().stream()
                 .filter(host -> cluster.node(host)
-                        .exec("test -e /var/lib/runbook/lock || test -e " + USER_RUNS + "/*/lock")
-                        .succeeded())
+                        .exec("for lock in /var/lib/runbook/lock " + USER_RUNS
+                                + "/*/lock; do [ ! -e $lock ] || echo locked; done")
+                        .requireSuccess("look for locks")
+                        .contains("locked"))
                 .toList();
     }
 
