@@ -78,6 +78,8 @@ public final class DiscoveredInventories {
                                 .ifPresent(options -> options.addCheck(cluster::checkSnapshots));
                     } else if (onlyReadsCluster(command) && cluster.isReadableDespite(conflicts)) {
                         printAsWarnings(terminal, conflicts);
+                        terminal.printNote("The cluster has a leader and does not list these hosts as members."
+                                + " The following result does not cover them.");
                         inventories.set(index, save(terminal, cluster, runsRunbook));
                     } else if (command.name().equals("doctor")
                             && conflicts.stream().allMatch(MembershipConflict::isConfirmedPeer)) {

@@ -87,13 +87,13 @@ record RunRecoveryWorkflow(
                 successor.isPresent() && !pending.isEmpty()
                         ? pending
                         : run.startEvent().hosts());
-        successor.ifPresent(
-                later -> terminal.println(
-                        "The cluster that existed before run " + run.runId() + " is gone, because run " + later
-                                + " has since restored the cluster without " + hosts + ". The files and data on "
-                                + hosts
-                                + " will be rolled back without waiting for any service to become ready. A member that"
-                                + " starts with this data is not part of the new cluster, so keep it stopped until it rejoins."));
+        successor.ifPresent(later ->
+                terminal.println("The cluster that existed before run " + run.runId() + " is gone, because run " + later
+                        + " has since restored the cluster without " + hosts + ". The files and data on "
+                        + hosts
+                        + " will be rolled back without waiting for any service to become ready. A running kubelet"
+                        + " starts the old member and API server as soon as their manifests are back. They are not part of"
+                        + " the new cluster, so keep clients away from each host until it rejoins."));
         return confirmAndExecute(
                 run,
                 run.state().canCommandStopRollback()

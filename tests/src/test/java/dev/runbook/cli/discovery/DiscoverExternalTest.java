@@ -186,7 +186,7 @@ class DiscoverExternalTest {
         assertThat(refusal.expect(ExitCode.PREFLIGHT).stderr()).contains("cannot be checked", "--initial-cluster on ");
         operator.follow(refusal, "consists only of etcd1, etcd2").expect(ExitCode.DONE);
         var backup = operator.run(first, "apply", "backup", "-y", "-e", "to=" + snapshot.resolveSibling("later.db"));
-        assertThat(backup.expect(ExitCode.DONE).stderr()).contains("cannot be checked");
+        assertThat(backup.expect(ExitCode.DONE).stderr()).contains("cannot be checked", "does not cover them");
         assertThat(operator.run(first, "plan", "site.yml", "-e", "pin=canary").toString())
                 .contains("@FILE-WITH-pin")
                 .doesNotContain("canary");
