@@ -300,6 +300,7 @@ class HintsTest {
                 // Keywords of Ansible tasks.
                 "changed_when",
                 "check_mode",
+                "include_tasks",
                 "signed_by",
                 // A user's variable in an example.
                 "db_password");
