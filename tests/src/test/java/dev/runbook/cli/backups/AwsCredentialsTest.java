@@ -104,6 +104,16 @@ class AwsCredentialsTest {
     }
 
     @Test
+    void refusesUnknownProfileInsteadOfUsingAnotherKey() {
+        var result =
+                listBackups("&profile=typo", Map.of("AWS_ACCESS_KEY_ID", "other", "AWS_SECRET_ACCESS_KEY", "secret"));
+
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(result.stderr()).contains("the AWS profile typo does not exist");
+        assertThat(keysSeenByS3).isEmpty();
+    }
+
+    @Test
     void suggestsLoginWhenSessionHasExpired() throws Exception {
         writeToken("company", """
             {"accessToken": "tiger-lily", "expiresAt": "2000-01-01T00:00:00Z"}""");

@@ -51,8 +51,8 @@ record S3Credentials(AwsCredentialsProvider source, String description, String h
     /** Selects a source in the order of the default chain. A profile in the URL comes first, like --profile in the AWS CLI. */
     static AwsCredentialsProvider select(S3Location location) throws BackupStoreException {
         var name = location.profile().orElseGet(ProfileFileSystemSetting.AWS_PROFILE::getStringValueOrThrow);
-        var settings =
-                findProfile(name).map(profile -> profile.properties().keySet()).orElse(Set.of());
+        var found = findProfile(name);
+        var settings = found.map(profile -> profile.properties().keySet()).orElse(Set.of());
         if (location.profile().isEmpty()) {
             if (isSet(SdkSystemSetting.AWS_ACCESS_KEY_ID)) {
                 return DefaultCredentialsProvider.builder().build();
@@ -63,6 +63,12 @@ record S3Credentials(AwsCredentialsProvider source, String description, String h
                         "the web identity token",
                         "check AWS_WEB_IDENTITY_TOKEN_FILE and the trust policy of the role in AWS_ROLE_ARN");
             }
+        }
+        if (found.isEmpty() && !name.isBlank() && !name.equals("default")) {
+            throw BackupStoreException.forInvalidArgument(
+                    "the AWS profile " + name + " does not exist",
+                    "correct the name in " + (location.profile().isPresent() ? "the URL" : "AWS_PROFILE")
+                            + "; `aws configure list-profiles` lists the profiles of this user");
         }
         boolean usesSso = !Collections.disjoint(settings, SSO_SETTINGS);
         if (!usesSso && Collections.disjoint(settings, OTHER_SETTINGS)) {
