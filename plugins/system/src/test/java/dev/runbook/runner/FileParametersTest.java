@@ -94,6 +94,24 @@ class FileParametersTest extends LocalShellsTestBase {
     }
 
     @Test
+    void hidesDiffsBelowPrivateDirectoryInStickyDirectory() throws Exception {
+        Files.setAttribute(Files.createDirectory(directory.resolve("tmp")), "unix:mode", 01777);
+        try (var plan = prepare("""
+            steps:
+            - file: {path: DIR/tmp/keys, state: directory, mode: "0700"}
+            - file: {path: DIR/tmp/keys/sub, state: directory, mode: "0755"}
+            - copy: {dest: DIR/tmp/keys/sub/value, content: tiger-lily, mode: "0644"}
+            - copy: {dest: DIR/tmp/public, content: shown, mode: "0644"}
+            """)) {
+            assertThat(plan.plan().steps())
+                    .flatMap(step -> step.hosts().values())
+                    .flatMap(host -> host.diffs())
+                    .map(diff -> diff.after())
+                    .containsOnly("shown");
+        }
+    }
+
+    @Test
     void keepsPrivateFileOffController() throws Exception {
         Files.setAttribute(file, "unix:mode", 0600);
         try (var plan = prepare("""

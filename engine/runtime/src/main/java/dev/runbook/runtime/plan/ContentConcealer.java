@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Keeps the content of private files, and the values of tasks with {@code no_log} or {@code diff: false}, out of
@@ -26,6 +27,9 @@ import java.util.function.Predicate;
 final class ContentConcealer {
     private static final int OTHERS_SEARCH = 01;
     private static final int STICKY = 01000;
+
+    /** A path with a name from {@code mktemp -d} or from Java. Any other directory has its mode by someone's choice. */
+    private static final Pattern GENERATED_DIRECTORY = Pattern.compile(".*(/tmp\\.\\w{10}|\\d{15})");
 
     private record HostFile(String host, String path) {}
 
@@ -128,7 +132,9 @@ final class ContentConcealer {
                 int mode = Integer.parseInt(directory.attributes().mode(), 8);
                 // mktemp gives every directory in /tmp the mode 0700, which says nothing about a tree that is built
                 // there.
-                boolean isTopOfTemporaryTree = (parentMode & STICKY) != 0 && slash < path.lastIndexOf('/');
+                boolean isTopOfTemporaryTree = (parentMode & STICKY) != 0
+                        && slash < path.lastIndexOf('/')
+                        && GENERATED_DIRECTORY.matcher(path.substring(0, slash)).matches();
                 if ((mode & OTHERS_SEARCH) == 0 && !isTopOfTemporaryTree) {
                     return true;
                 }
