@@ -65,6 +65,11 @@ record CleanupWorkflow(Engine engine, Terminal terminal, boolean assumeYes) {
             if (artifacts.run().holdsOnlyCopy()) {
                 terminal.println("  These files are the only copy of what run " + id + " replaced.");
             }
+            if (!artifacts.hostsWithMovedData().isEmpty()) {
+                terminal.println(
+                        "  On " + String.join(", ", artifacts.hostsWithMovedData())
+                                + ", this run moved away data that another program had written. These files may be its only copy.");
+            }
         }
     }
 

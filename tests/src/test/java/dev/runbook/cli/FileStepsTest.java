@@ -131,6 +131,7 @@ class FileStepsTest {
                         .contains(
                                 "Partly applied",
                                 "stays in place",
+                                "notifies no handler in the next run",
                                 "has run, and has no undo",
                                 "partial changes remain",
                                 "runbook revert " + result.runId())
@@ -143,6 +144,24 @@ class FileStepsTest {
                 .expect(ExitCode.DONE);
         assertThat(host.resolve("kept")).doesNotExist();
         assertThat(host.resolve("migrated")).exists();
+    }
+
+    @Test
+    void cleansUpMovedDataOnlyByRunIdAndSaysSo() throws IOException {
+        var runbook = writeRunbook("""
+                - copy: {content: new, dest: HOST/file}
+                - command: {argv: [sh, -c, 'echo data >HOST/file; false'], read_only: true}
+                """);
+        var id = run("apply", runbook, "-y").expect(ExitCode.ROLLED_BACK).runId();
+        var cli = new CliRunner(directory.resolve("state"));
+
+        assertThat(cli.run("runs", "clean", "--keep=0", "-y")
+                        .expect(ExitCode.DONE)
+                        .stdout())
+                .contains("Kept run " + id)
+                .doesNotContain("Removed");
+        assertThat(cli.run("runs", "clean", id, "-y").expect(ExitCode.DONE).stdout())
+                .contains("may be its only copy", "Removed the artifacts of run " + id + ".");
     }
 
     @Test

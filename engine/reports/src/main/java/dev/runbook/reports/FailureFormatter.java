@@ -60,6 +60,12 @@ public record FailureFormatter(OutputStyle style) {
                 : "Every step with an undo was undone";
     }
 
+    /** Warns that a second apply does not make up for the handlers of a run that has ended at a command. */
+    public static String describeLostNotifications() {
+        return "A change that is already in place notifies no handler in the next run. If a handler was still due,"
+                + " such as a restart, perform it yourself.";
+    }
+
     /** Describes where a rollback has stopped, and which hosts keep changes. */
     public static String describeChangesNotRolledBack(RunOutcome.StoppedAtCheckpointOutcome stopped) {
         if (!stopped.atCommand()) {
@@ -83,11 +89,14 @@ public record FailureFormatter(OutputStyle style) {
             case RunOutcome.RolledBackOutcome(var cause, var remains) ->
                 Stream.concat(renderStopCause(cause).stream(), renderRemainingChanges(remains).stream())
                         .toList();
-            case RunOutcome.StoppedAtCheckpointOutcome stopped ->
-                Stream.concat(
-                                renderStopCause(stopped.cause()).stream(),
-                                renderRemainingChanges(stopped.remainingChanges()).stream())
-                        .toList();
+            case RunOutcome.StoppedAtCheckpointOutcome stopped -> {
+                var lines = new ArrayList<>(renderStopCause(stopped.cause()));
+                lines.addAll(renderRemainingChanges(stopped.remainingChanges()));
+                if (stopped.atCommand()) {
+                    lines.add(style.yellow("note") + ": " + describeLostNotifications());
+                }
+                yield lines;
+            }
             case RunOutcome.InterruptedOutcome(var cause, var _) -> renderStopCause(cause);
             case RunOutcome.LockLostOutcome(var by) -> List.of("  " + by);
             case RunOutcome.ManualInterventionOutcome stuck -> renderFailedActions(stuck.unresolvedActions());

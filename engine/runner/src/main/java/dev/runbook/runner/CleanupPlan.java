@@ -35,12 +35,17 @@ public record CleanupPlan(List<RunArtifacts> runs, List<PreviousRun> keptRuns, b
         }
     }
 
-    /** The artifacts of one run. Those that are still in use are listed, but not removed. */
+    /**
+     * The artifacts of one run. Those that are still in use are listed, but not removed.
+     *
+     * @param hostsWithMovedData the hosts on which a rollback or a revert has moved away data of another program
+     */
     public record RunArtifacts(
             PreviousRun run,
             NodeSet fleet,
             SortedMap<String, List<RetainedDirectory>> onHosts,
-            List<RetainedDirectory> onController) {}
+            List<RetainedDirectory> onController,
+            List<String> hostsWithMovedData) {}
 
     /** Returns the number of bytes that the cleanup frees. */
     public long countRemovableBytes() {

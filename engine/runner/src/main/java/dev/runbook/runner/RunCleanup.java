@@ -19,9 +19,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /** Removes the retained artifacts of finished runs from their hosts and from the local machine. */
 final class RunCleanup {
+    /** A cleanup needs only the records of the run itself, and not the entries of a series. */
+    private static final String NO_SERIES = "none";
+
     private final Engine engine;
     private final RunStore store;
     private final RecoveryListener listener;
@@ -47,8 +51,8 @@ final class RunCleanup {
             throws UsageException, IOException {
         boolean isNamed = !selection.named().isEmpty();
         var selected = new ArrayList<>(new FinishedRunFinder(store, engine.clock()).select(selection));
-        var kept =
-                selected.stream().filter(run -> !isNamed && run.holdsOnlyCopy()).toList();
+        var kept = new ArrayList<>(
+                selected.stream().filter(run -> !isNamed && run.holdsOnlyCopy()).toList());
         selected.removeAll(kept);
         if (!selected.isEmpty() && !inventory.inventories().isEmpty() && !isValid(inventory)) {
             return Optional.empty();
@@ -73,8 +77,16 @@ final class RunCleanup {
                     return Optional.empty();
                 }
                 unclaimedConnections.add(fleet.get());
-                listArtifacts(run, fleet.get(), inventory).ifPresent(found::add);
+                var artifacts = listArtifacts(run, fleet.get(), inventory);
+                if (!isNamed
+                        && artifacts.isPresent()
+                        && !artifacts.get().hostsWithMovedData().isEmpty()) {
+                    kept.add(run);
+                } else {
+                    artifacts.ifPresent(found::add);
+                }
             }
+            selected.removeAll(kept);
             if (!skippedRuns.isEmpty()) {
                 listener.onNotice(CountFormatter.format(skippedRuns.size(), "run was", "runs were")
                         + " skipped because the inventory does not contain " + String.join(", ", missingHosts)
@@ -118,7 +130,13 @@ final class RunCleanup {
     private Optional<CleanupPlan.RunArtifacts> listArtifacts(
             PreviousRun run, NodeSet fleet, RunbookLoadRequest inventory) throws IOException {
         var id = run.runId();
-        var listing = applyOnHosts(run, fleet, (node, directories) -> node.listRetainedDirectories(id, directories));
+        var hostsWithMovedData = new ConcurrentSkipListSet<String>();
+        var listing = applyOnHosts(run, fleet, (node, directories) -> {
+            if (node.readRetentionRecords(id, NO_SERIES).holdsMovedData()) {
+                hostsWithMovedData.add(node.name());
+            }
+            return node.listRetainedDirectories(id, directories);
+        });
         boolean isOtherInventory =
                 !normalize(run.completeInventories(inventory).inventories()).equals(normalize(run.inventoryPaths()));
         if (isOtherInventory
@@ -132,7 +150,8 @@ final class RunCleanup {
                     + " the run used.");
             return Optional.empty();
         }
-        return Optional.of(new CleanupPlan.RunArtifacts(run, fleet, listing.byHost(), listLocalFiles(id)));
+        return Optional.of(new CleanupPlan.RunArtifacts(
+                run, fleet, listing.byHost(), listLocalFiles(id), List.copyOf(hostsWithMovedData)));
     }
 
     private static List<Path> normalize(List<Path> paths) {

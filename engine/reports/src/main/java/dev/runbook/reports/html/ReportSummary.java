@@ -114,7 +114,8 @@ public record ReportSummary(
                     List.of(new Recommendation("To change the remaining hosts, apply the runbook again.")));
         }
         var next = new ArrayList<Recommendation>();
-        next.add(new Recommendation("Fix the cause. If the commands are safe to repeat, apply the runbook again."));
+        next.add(new Recommendation("Fix the cause. If the commands are safe to repeat, apply the runbook again. "
+                + FailureFormatter.describeLostNotifications()));
         new FollowUpCommandSuggester(data.run(), data.events())
                 .suggestRevertOfKeptSteps()
                 .ifPresent(revert -> next.add(new Recommendation("Or, " + revert.purpose() + ":", revert.command())));

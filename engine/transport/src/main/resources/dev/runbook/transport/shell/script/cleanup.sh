@@ -119,7 +119,24 @@ rb_list_retained() { # run directory...
         rb_measure_directory "$rb_root/runs/$rb_target_run"
         rb_holds_only_copy "$rb_root/runs/$rb_target_run" "$rb_target_run" || :
         printf '%s\t%s\t%s\n' "$rb_bytes" "$rb_root/runs/$rb_target_run" "$rb_used_by"
+        (rb_list_holdings "$rb_target_run")
     fi
+}
+
+# Lists the directories that rb_remove_holdings deletes.
+rb_list_holdings() { # run
+    set +f
+    for rb_record in "$rb_root/runs/$1"/path-*.holding; do
+        [ -f "$rb_record" ] || continue
+        rb_record=${rb_record%.holding}
+        rb_read_holding_record
+        case $rb_holding in */".runbook-$1".*) ;; *) continue ;; esac
+        [ -d "$rb_holding" ] || continue
+        rb_measure_directory "$rb_holding"
+        rb_holds_only_copy "$rb_holding" "$1" || :
+        # A tab or a line break in the path would break the format of the list.
+        printf '%s\t%s\t%s\n' "$rb_bytes" "$(printf %s "$rb_holding" | tr '\t\n' '??')" "$rb_used_by"
+    done
 }
 
 rb_remove_named_run() { # run directory...

@@ -191,7 +191,10 @@ class RetainedDataInUseTest {
         write("/var/lib/runbook/runs/" + RUN + "/path-1.holding", holding + "///opt/.runbook-" + RUN + ".1.new//");
         var marker = Files.createDirectories(toLocalPath(OnlyCopyMarker.resolveIn(holding + "/original")));
 
-        assertThat(node.deleteRetainedDirectories(RUN, List.of(), true)).hasSize(1);
+        assertThat(node.deleteRetainedDirectories(RUN, List.of(), true))
+                .hasSize(2)
+                .last()
+                .satisfies(remaining -> assertThat(remaining.usedBy()).hasValue(holding + "/original/ONLY-COPY"));
         assertThat(marker).exists();
 
         Files.delete(marker);
