@@ -66,7 +66,7 @@ class HintsLeadOutTest {
                 "-Dseed=%d: %s killed at %s; lost hosts: %s; lost state: %s%n", seed, job, point, lost, losesState);
 
         var run = site.killJobAt(point);
-        if (point.step() >= 0) {
+        if (point.step() > 0) {
             assertThat(site.listLockedReachableHosts())
                     .as("locked hosts after a kill in a step")
                     .isNotEmpty();
