@@ -137,6 +137,7 @@ class FileParametersTest extends LocalShellsTestBase {
 
     @Test
     void storesOnlyMaskedContextOfPublicFileInPlan() throws Exception {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.writeString(file, "tiger-lily\nnear\npassword=hunter2\n");
         try (var plan = prepare("steps:\n- lineinfile: {path: DIR/app.conf, line: ours}")) {
             assertThat(plan.plan().steps().toString()).contains("near").doesNotContain("tiger-lily", "hunter2");

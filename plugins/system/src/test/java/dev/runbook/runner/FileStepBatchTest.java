@@ -73,7 +73,7 @@ class FileStepBatchTest extends LocalShellsTestBase {
 
     @Test
     void storesLargePlanCompressed() throws Exception {
-        try (var prepared = prepare(rollOut(2, "line ".repeat(20_000)))) {
+        try (var prepared = prepare(rollOut(2, "line ".repeat(40_000)))) {
             var run = engine.apply(prepared, listener).run();
 
             assertThat(Files.size(directory.resolve("host-a/runs/" + run + "/plan")))
