@@ -29,6 +29,7 @@ class CliArchitectureTest {
     /** The other CLI packages that each CLI package may depend on. */
     private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES = Map.ofEntries(
             Map.entry("options", Set.of()),
+            Map.entry("log", Set.of()),
             Map.entry("terminal", Set.of("options")),
             Map.entry("authoring", Set.of("options", "terminal")),
             Map.entry("catalog", Set.of("options", "terminal")),
@@ -39,7 +40,7 @@ class CliArchitectureTest {
             Map.entry("snapshot", Set.of("options", "terminal", "inventory")),
             Map.entry("discovery", Set.of("options", "terminal", "inventory", "snapshot")),
             Map.entry("backups", Set.of("options", "terminal", "inventory", "snapshot", "apply")),
-            Map.entry("doctor", Set.of("options", "terminal", "inventory", "snapshot")),
+            Map.entry("doctor", Set.of("log", "options", "terminal", "inventory", "snapshot")),
             Map.entry("history", Set.of("options", "terminal", "inventory", "snapshot")),
             Map.entry("apply", Set.of("options", "terminal", "inventory", "snapshot", "doctor")),
             Map.entry("runs", Set.of("options", "terminal", "inventory", "apply")),
