@@ -25,14 +25,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 public final class FleetGuard implements InvocationInterceptor, BeforeAllCallback, AfterAllCallback {
     /**
-     * The semaphore permit that is reserved for the kubeadm tests, which take longest and must never wait for other
-     * tests. Two CPU cores can run only two test clusters at a time. With a third cluster, etcd members respond too
-     * slowly for the CLI's timeouts.
+     * Two CPU cores can run only two test clusters at a time. With a third cluster, etcd members respond too slowly for
+     * the CLI's timeouts. At most one of the two is a kubeadm cluster, because those classes share a resource lock.
      */
-    private static final Semaphore KUBEADM_PERMIT = new Semaphore(1, true);
-
-    /** The permit for all other classes, including those that start a single API server on localhost. */
-    private static final Semaphore SHARED_PERMIT = new Semaphore(1, true);
+    private static final Semaphore PERMITS = new Semaphore(2, true);
 
     /** For each broken test cluster, a description of the test that broke it and how. */
     private static final Map<TestCluster, String> BROKEN = new ConcurrentHashMap<>();
@@ -58,7 +54,7 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
 
     @Override
     public void beforeAll(ExtensionContext context) throws InterruptedException {
-        permit(context).acquire();
+        PERMITS.acquire();
     }
 
     @Override
@@ -66,13 +62,7 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
         lockedControlPlanes(context).stream()
                 .filter(controlPlane -> findBrokenReason(controlPlane).isEmpty() && PAUSED.add(controlPlane.fleet()))
                 .forEach(controlPlane -> controlPlane.fleet().pause());
-        permit(context).release();
-    }
-
-    private static Semaphore permit(ExtensionContext context) {
-        boolean usesKubeadm = Arrays.stream(context.getRequiredTestClass().getAnnotationsByType(ResourceLock.class))
-                .anyMatch(lock -> lock.value().equals(ControlPlanes.STACKED_FLEET));
-        return usesKubeadm ? KUBEADM_PERMIT : SHARED_PERMIT;
+        PERMITS.release();
     }
 
     @Override
