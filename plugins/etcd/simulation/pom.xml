@@ -14,8 +14,8 @@
   <description>Simulated etcd members, kubelets and API servers.</description>
 
   <properties>
-    <!-- These tests compute for minutes, so they need the optimizing compiler. -->
-    <test.jvm/>
+    <!-- These tests compute for minutes, so they need the optimizing compiler and the collector with the best throughput. -->
+    <test.jvm>-XX:+UseParallelGC -Xmn512m</test.jvm>
   </properties>
 
   <dependencies>

@@ -108,7 +108,12 @@ public sealed interface Action
     }
 
     default boolean hasEffect(Class<? extends Effect> type) {
-        return effects().stream().anyMatch(type::isInstance);
+        for (var effect : effects()) {
+            if (type.isInstance(effect)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the paths on the host that the effects create, change, move or remove. */
