@@ -76,7 +76,7 @@ class FaultInjectionTest {
 
     /** If only the connection is lost, before or after the commit, the run continues normally. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"STACKED", "EXTERNAL", "FILES"})
     void continuesRunAfterReconnectingToHost(RestoreScenario setting) throws IOException {
         var plan = setting.plan(directory);
         var reference = ReferenceRun.of(setting, plan);
@@ -100,7 +100,7 @@ class FaultInjectionTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"STACKED", "EXTERNAL", "FILES"})
     void reportsFirstFailureAsRootCause(RestoreScenario setting) throws IOException {
         var plan = setting.plan(directory);
         var counts = countActions(setting, plan);
@@ -179,5 +179,15 @@ class FaultInjectionTest {
                 }
             }
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"STACKED", "EXTERNAL", "FILES"})
+    @Tag("thorough")
+    void reconnectsAndReportsFirstFailureInOtherRestoreVariants(RestoreScenario setting) throws IOException {
+        continuesRunAfterReconnectingToHost(setting);
+        reportsFirstFailureAsRootCause(setting);
     }
 }
