@@ -51,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -206,9 +207,10 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
 
         private void addDrillActions(
                 DrillHost host, OptionalLong bump, SnapshotReader.ExpectedRevisionAndHash prediction) {
+            // A snapshot can list a peer URL twice (findings/etcd-3.4-restore-keeps-members.sh).
             int count = parameters.members() > 0
                     ? parameters.members()
-                    : Math.clamp(snapshot.peerUrls().size(), 1, MAX_MEMBERS);
+                    : Math.clamp(Set.copyOf(snapshot.peerUrls()).size(), 1, MAX_MEMBERS);
             var scratch = new RemoteTemporaryDirectory(
                     parameters.workDir(), context.run().id());
             int first = TemporaryMemberResources.FIRST_PORT;
