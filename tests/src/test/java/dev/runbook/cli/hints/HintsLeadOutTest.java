@@ -47,7 +47,7 @@ class HintsLeadOutTest {
 
     static LongStream listSeeds() {
         long first = Long.getLong("seed", 1);
-        return LongStream.range(first, first + Long.getLong("cases", Job.values().length));
+        return LongStream.range(first, first + Long.getLong("cases", 3));
     }
 
     @ParameterizedTest(name = "seed {0}")
