@@ -51,7 +51,7 @@ record RepeatedCommand(CommandSpec command, String host) {
             return input;
         }
         var assignment = ASSIGNMENT.matcher(input);
-        // A missing file fails the command, whereas a placeholder would be taken for the value.
+        // Name a file that does not exist, so that the suggested command fails until the user supplies the input.
         return "@FILE-WITH-" + (assignment.matches() ? assignment.group(1) : "INPUTS");
     }
 }
