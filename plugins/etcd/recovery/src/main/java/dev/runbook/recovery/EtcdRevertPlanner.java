@@ -27,12 +27,11 @@ record EtcdRevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadRequest 
 
     private RevertPlan.Method planVersionChange(PreviousEtcdVersion previous) {
         var inputs = previous.buildInputs(earlier.runId());
-        return new EtcdRevertMethod.VersionChange(
-                previous.version(),
-                previous.selectRunbook(),
-                inputs,
-                Optional.of(formatRestoreCommand(inputs))
-                        .filter(_ -> Files.exists(EtcdRecoveryStrategy.resolveSafetySnapshot(earlier))));
+        Optional<String> restoreCommand = Optional.empty();
+        if (Files.exists(EtcdRecoveryStrategy.resolveSafetySnapshot(earlier))) {
+            restoreCommand = Optional.of(formatRestoreCommand(inputs));
+        }
+        return new EtcdRevertMethod.VersionChange(previous.version(), previous.selectRunbook(), inputs, restoreCommand);
     }
 
     private Optional<RevertPlan.Method> planRestore() throws UsageException {

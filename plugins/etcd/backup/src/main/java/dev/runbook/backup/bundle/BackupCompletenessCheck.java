@@ -108,8 +108,10 @@ public final class BackupCompletenessCheck {
     }
 
     private static List<BackupCompletenessFinding> compareSharedFiles(HostFileBackup host, HostFileBackup first) {
+        if (host.profile() != first.profile()) {
+            return List.of();
+        }
         return SHARED_FILES.getOrDefault(host.profile(), List.of()).stream()
-                .filter(path -> host.profile() == first.profile())
                 .filter(path -> host.files().readFileText(path).isPresent()
                         && first.files().readFileText(path).isPresent()
                         && !host.files().readFileText(path).equals(first.files().readFileText(path)))

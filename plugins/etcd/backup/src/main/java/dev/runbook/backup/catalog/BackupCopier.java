@@ -88,8 +88,10 @@ public final class BackupCopier {
      * Returns the size and hash that the manifest records for an object, or empty if no manifest describes the object.
      */
     private static Optional<ObjectDigest> findExpectedDigest(Backup backup, BackupStoreObject object) {
+        if (object.role() != ObjectType.DATA) {
+            return Optional.empty();
+        }
         return backup.findPartByName(object.part())
-                .filter(_ -> object.role() == ObjectType.DATA)
                 .flatMap(BackupPart::parsedManifest)
                 .map(BackupManifest::stored)
                 .map(stored -> new ObjectDigest(stored.size(), stored.sha256()));

@@ -32,7 +32,8 @@ class BackupMetricsTest {
             new ClusterBackupStatus("never \"yet\"", Optional.empty(), List.of(), 0));
 
     private static BackupCheckResult check(CheckLevel kind, String at, boolean passed) {
-        var recovery = Optional.of(Duration.ofSeconds(61)).filter(_ -> kind == CheckLevel.DRILLED);
+        Optional<Duration> recovery =
+                kind == CheckLevel.DRILLED ? Optional.of(Duration.ofSeconds(61)) : Optional.empty();
         return new BackupCheckResult(1, "prod-20261201T020005Z-r1", kind, Instant.parse(at), passed, "", recovery);
     }
 

@@ -61,7 +61,7 @@ record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
                         data,
                         findModificationTime(candidate).orElseThrow(),
                         candidate.run().isPresent(),
-                        abandonedRun.filter(_ -> candidate.run().equals(lastRun))));
+                        candidate.run().equals(lastRun) ? abandonedRun : Optional.empty()));
             }
         }
         return copies;

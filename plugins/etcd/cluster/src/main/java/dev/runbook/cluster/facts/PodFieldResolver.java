@@ -35,12 +35,12 @@ final class PodFieldResolver {
     static DownwardApiFields resolveNodeNameAndAddress(CachingHostQueryClient host, Map<String, SystemdUnitFacts> units)
             throws NodeUnreachableException {
         var flags = readKubeletFlags(host, Optional.ofNullable(units.get(KUBELET)));
-        var name = findNodeNameInPods(host)
-                .or(() -> findLastFlagValue(NAME, flags))
-                // Without --hostname-override, the kubelet uses the host name.
-                .or(() -> host.getResult(new HostQuery.HostIdentityQuery(), HostQueryResult.NodeIdentity.class)
-                        .filter(_ -> units.containsKey(KUBELET))
-                        .map(HostQueryResult.NodeIdentity::hostname));
+        var name = findNodeNameInPods(host).or(() -> findLastFlagValue(NAME, flags));
+        if (name.isEmpty() && units.containsKey(KUBELET)) {
+            // Without --hostname-override, the kubelet uses the host name.
+            name = host.getResult(new HostQuery.HostIdentityQuery(), HostQueryResult.NodeIdentity.class)
+                    .map(HostQueryResult.NodeIdentity::hostname);
+        }
         return new DownwardApiFields(
                 name.map(text -> text.toLowerCase(Locale.ROOT)),
                 findLastFlagValue(ADDRESS, flags).filter(address -> !UNSPECIFIED.contains(address)));

@@ -97,9 +97,10 @@ public record MemberComparison(Map<String, DataFingerprint> members, List<String
                         : Optional.of(readsKeys ? hashCurrentKeys(member, common) : hashAt(member, common));
                 // The index and the revision belong together only if neither has changed in the meantime.
                 var after = member.readStatus();
-                var log = Optional.of(new LogPosition(0, Math.min(after.raftAppliedIndex(), leaderIndex)))
-                        .filter(_ -> after.raftAppliedIndex() == before.raftAppliedIndex()
-                                && after.revision() == before.revision());
+                Optional<LogPosition> log = Optional.empty();
+                if (after.raftAppliedIndex() == before.raftAppliedIndex() && after.revision() == before.revision()) {
+                    log = Optional.of(new LogPosition(0, Math.min(after.raftAppliedIndex(), leaderIndex)));
+                }
                 members.put(
                         name,
                         new DataFingerprint(

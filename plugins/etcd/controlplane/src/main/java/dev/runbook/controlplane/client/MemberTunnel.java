@@ -26,8 +26,10 @@ public final class MemberTunnel {
         failed = true;
         boolean lost = failure.reason() == MemberUnreachableReason.OTHER
                 || failure.reason() == MemberUnreachableReason.NOTHING_LISTENS;
+        if (!lost) {
+            return failure;
+        }
         return tunnel.lastFailure()
-                .filter(_ -> lost)
                 .map(trouble -> new MemberUnreachableException(
                         "etcd at " + access.host() + ":" + access.port() + " is unreachable: " + trouble.message(),
                         toReason(trouble.kind())))

@@ -83,7 +83,7 @@ public record HostConfiguration(
             components.addAll(readRuntimeAndKubelet(host, resources));
         }
         for (var name : CONTROL_PLANE) {
-            var member = host.member().filter(_ -> name.equals(ETCD));
+            Optional<MemberFacts> member = name.equals(ETCD) ? host.member() : Optional.empty();
             var unit =
                     member.map(MemberFacts::source).orElse(null) instanceof MemberConfigSource.SystemdUnitSource source
                             ? source.unit()

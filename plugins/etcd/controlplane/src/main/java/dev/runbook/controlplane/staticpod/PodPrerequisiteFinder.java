@@ -32,9 +32,10 @@ public record PodPrerequisiteFinder(String component, JsonNode spec) {
         for (var volume : ContainerMounts.read(spec, spec.path("containers").path(0))
                 .hostVolumes()
                 .values()) {
-            toRequiredFileType(volume.type())
-                    .filter(_ -> volume.path().startsWith("/"))
-                    .ifPresent(kind -> prerequisites.addPath(component, kind, volume.path(), Optional.empty()));
+            if (volume.path().startsWith("/")) {
+                toRequiredFileType(volume.type())
+                        .ifPresent(kind -> prerequisites.addPath(component, kind, volume.path(), Optional.empty()));
+            }
         }
         for (var container : spec.path("initContainers")) {
             addImage(prerequisites, container);

@@ -151,7 +151,7 @@ class HostConfigurationTest {
     private HostQueryResult answer(HostQuery query, UnaryOperator<String> edit) {
         if (!(query instanceof ConfigurationQuery own)) {
             return new HostQueryResult.RequirementCheckResult(
-                    Optional.of("missing").filter(_ -> !query.toString().contains("pause:3.10")));
+                    query.toString().contains("pause:3.10") ? Optional.empty() : Optional.of("missing"));
         }
         return new HostQueryResult.TextResult(
                 switch (own.subject()) {

@@ -16,7 +16,7 @@ public record DownwardApiFields(Optional<String> nodeName, Optional<String> addr
         return switch (fieldPath) {
             case "spec.nodeName" -> nodeName;
             case "status.hostIP" -> address;
-            case "status.podIP" -> address.filter(known -> hostNetwork);
+            case "status.podIP" -> hostNetwork ? address : Optional.empty();
             case "metadata.namespace" -> Optional.of(namespace).filter(name -> !name.isEmpty());
             // The kubelet appends the node name to the name of a static pod.
             case "metadata.name" -> nodeName.map(node -> podName + "-" + node);

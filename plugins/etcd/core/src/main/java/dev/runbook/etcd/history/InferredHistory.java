@@ -202,8 +202,10 @@ public final class InferredHistory implements ChangeHistory {
                             ? LoggedChange.Source.LOG_WITH_ESTIMATED_REVISION
                             : LoggedChange.Source.LOG;
                     boolean isCreation = kind == LoggedChange.Kind.WRITE && previousRevision == 0;
-                    var previous = Optional.ofNullable(values.put(key, value))
-                            .or(() -> Optional.of(MemorySegment.NULL).filter(_ -> isCreation));
+                    var previous = Optional.ofNullable(values.put(key, value));
+                    if (previous.isEmpty() && isCreation) {
+                        previous = Optional.of(MemorySegment.NULL);
+                    }
                     visitor.accept(new LoggedChange(
                             index, revisions[position], source, kind, key, value, previousRevision, previous));
                 }

@@ -128,8 +128,10 @@ public final class FieldChanges {
         value.valueStream()
                 .filter(item -> item.path("name").isString())
                 .forEach(item -> items.set(item.path("name").asString(), item));
-        return Optional.of(items)
-                .filter(_ -> value.isMissingNode() || (value.isArray() && items.size() == value.size()));
+        if (value.isMissingNode() || (value.isArray() && items.size() == value.size())) {
+            return Optional.of(items);
+        }
+        return Optional.empty();
     }
 
     /** Inserts each former name after its former predecessor, because the order of init containers and routes matters. */

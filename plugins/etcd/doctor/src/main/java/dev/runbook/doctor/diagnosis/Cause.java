@@ -192,11 +192,14 @@ public record Cause(
 
     /** Identifies the fault. Host names and numbers in quoted errors differ even if the fault is the same. */
     private List<Object> computeFingerprint() {
-        var errors = evidence.stream()
-                .filter(_ -> IDENTIFIED_BY_EVIDENCE.contains(kind))
-                .map(line -> hosts.stream().reduce(line, (text, host) -> text.replace(host, "")))
-                .map(line -> line.replaceAll("[0-9a-f]{8,}|\\d+", ""));
+        List<String> errors = List.of();
+        if (IDENTIFIED_BY_EVIDENCE.contains(kind)) {
+            errors = evidence.stream()
+                    .map(line -> hosts.stream().reduce(line, (text, host) -> text.replace(host, "")))
+                    .map(line -> line.replaceAll("[0-9a-f]{8,}|\\d+", ""))
+                    .toList();
+        }
         var advice = steps.stream().map(NextStep::description).toList();
-        return List.of(kind, severity, describeSymptom(), errors.toList(), advice);
+        return List.of(kind, severity, describeSymptom(), errors, advice);
     }
 }

@@ -81,13 +81,7 @@ final class ClusterView {
         for (var host : evidence.facts().hosts().values()) {
             // A member that was pointed to an empty directory still counts for the cluster whose data it has left.
             findIdentity(host)
-                    .or(() -> evidence.storage().getOrDefault(host.host(), MemberStorage.EMPTY).dataElsewhere().stream()
-                            .filter(_ -> evidence.facts().hosts().values().stream()
-                                    .allMatch(other -> findIdentity(other)
-                                            .map(ClusterIdentity::alone)
-                                            .orElse(true)))
-                            .map(copy -> new ClusterIdentity(copy.data().clusterId(), false))
-                            .findFirst())
+                    .or(() -> findIdentityOfDataElsewhere(evidence, host))
                     .ifPresent(found -> hostsByCluster
                             .computeIfAbsent(found, _ -> new ArrayList<>())
                             .add(host));
@@ -107,6 +101,22 @@ final class ClusterView {
                 .map(status ->
                         new ClusterIdentity(status.clusterId(), status.members().size() == 1))
                 .or(() -> findRecoverableData(host).map(data -> new ClusterIdentity(data.clusterId(), false)));
+    }
+
+    private static Optional<ClusterIdentity> findIdentityOfDataElsewhere(Evidence evidence, HostFacts host) {
+        var copies = evidence.storage()
+                .getOrDefault(host.host(), MemberStorage.EMPTY)
+                .dataElsewhere();
+        if (copies.isEmpty()) {
+            return Optional.empty();
+        }
+        for (var other : evidence.facts().hosts().values()) {
+            var otherIdentity = findIdentity(other);
+            if (otherIdentity.isPresent() && !otherIdentity.get().alone()) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(new ClusterIdentity(copies.getFirst().data().clusterId(), false));
     }
 
     static Optional<MemberDataOnDisk.RecoverableData> findRecoverableData(HostFacts host) {

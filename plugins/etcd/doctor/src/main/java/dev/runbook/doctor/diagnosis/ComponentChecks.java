@@ -144,9 +144,12 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
                                 component.equals(ETCD) && quoteLog().toString().contains(path))
                         .flatMap(_ -> describeDeniedDataDirectory(quoteLog()));
             // Disk problems are reported separately, so this cause applies only if the disk is writable again.
-            case DISK_NOT_WRITABLE ->
-                Optional.of(describeStoppedComponent("exited because its disk was not writable", quoteLog()))
-                        .filter(_ -> !new HostChecks(cluster, commands, host).hasUnusableDisk());
+            case DISK_NOT_WRITABLE -> {
+                if (new HostChecks(cluster, commands, host).hasUnusableDisk()) {
+                    yield Optional.empty();
+                }
+                yield Optional.of(describeStoppedComponent("exited because its disk was not writable", quoteLog()));
+            }
             case UNUSABLE_CHECKPOINT -> {
                 var step = NextStep.createManualStep(
                         "Drain the node, move the file that the log names to another directory, and restart kubelet.");
@@ -215,10 +218,13 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
             return findSystemdUnit().map(unit -> describeStoppedComponent("is stopped", List.of(describeUnit(unit))));
         }
         var log = componentLog();
-        return log.findLastMessage(KILLED)
-                .filter(_ -> componentState() == ComponentState.FAILED
-                        && log.findFatalMessage().isEmpty())
-                .map(message -> describeStoppedComponent("was killed by a signal", List.of(message)));
+        var killed = log.findLastMessage(KILLED);
+        if (killed.isEmpty()
+                || componentState() != ComponentState.FAILED
+                || log.findFatalMessage().isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(describeStoppedComponent("was killed by a signal", List.of(killed.get())));
     }
 
     private Cause describeStoppedComponent(String state, List<String> evidence) {

@@ -94,9 +94,12 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         // A run that holds the lock may be halfway through a change.
         if (!hasChangedDataDirectory && cluster.evidenceOf(host).lock().isEmpty()) {
             var explained = groups.values().stream().flatMap(List::stream).toList();
-            findUnreportedFault(explained)
-                    .or(() -> checkSharedSettings().filter(_ -> groups.isEmpty()))
-                    .ifPresent(result::add);
+            var fault = findUnreportedFault(explained);
+            if (fault.isPresent()) {
+                result.add(fault.get());
+            } else if (groups.isEmpty()) {
+                checkSharedSettings().ifPresent(result::add);
+            }
         }
         return result;
     }
@@ -139,8 +142,10 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
 
     /** Returns a component, followed by the components on the host that it depends on. */
     private List<String> listSuspects(String component) {
+        if (HostConfiguration.RUNTIMES.contains(component)) {
+            return List.of(component);
+        }
         var dependencies = configuration().settings().keySet().stream()
-                .filter(_ -> !HostConfiguration.RUNTIMES.contains(component))
                 .filter(other -> isNodeService(other)
                         || (!component.equals(ETCD) && List.of(ETCD, API_SERVER).contains(other)));
         return Stream.concat(Stream.of(component), dependencies).distinct().toList();
@@ -245,8 +250,10 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         var evidence = describeDifferences(differences, first.file());
         boolean hasCommand =
                 !isSymptom(cause) && !cause.steps().getFirst().commands().isEmpty();
-        var repair = findRepair(differences, String.join("\n", cause.evidence()), isSymptom(cause))
-                .filter(_ -> cause.isError() && !hasCommand);
+        Optional<NextStep> repair = Optional.empty();
+        if (cause.isError() && !hasCommand) {
+            repair = findRepair(differences, String.join("\n", cause.evidence()), isSymptom(cause));
+        }
         if (!isSymptom(cause) || !first.isMajority()) {
             return cause.withExplanation(cause.kind(), cause.summary(), concat(cause.evidence(), evidence))
                     .withRepair(repair);
@@ -347,7 +354,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         // If other hosts work with the same settings, the file is at fault, and not the reference to the file.
         var suspects = inFile.stream().map(Difference::name);
         boolean isShared = worksOnPeer(first) && suspects.noneMatch(name -> name.startsWith("volume"));
-        var lostFile = first.unusablePath().filter(_ -> isShared);
+        Optional<String> lostFile = isShared ? first.unusablePath() : Optional.empty();
         var file = lostFile.orElse(first.file());
         var remedy = lostFile.map(path -> "restore " + path + ", because other hosts work with the same setting")
                 .orElse(first.remedy());
@@ -364,11 +371,13 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         var step = buildStep(NextStep.fromHint(remedy).description(), first.component(), file);
         // The restart of a member that still works could cost the quorum.
         boolean canEdit = lostFile.isEmpty() && (fails || !first.component().equals(ETCD));
-        var edit = findRepair(inFile, first.description(), true).filter(_ -> canEdit);
+        var repair = new RepairBuilder(cluster, commands, host).unmask(first);
+        if (repair.isEmpty() && canEdit) {
+            repair = findRepair(inFile, first.description(), true);
+        }
         var cause = Cause.onHost(CauseKind.INVALID_CONFIGURATION, host, summary, evidence, step)
                 .withComponent(first.component())
-                .withRepair(
-                        new RepairBuilder(cluster, commands, host).unmask(first).or(() -> edit));
+                .withRepair(repair);
         return fails ? cause : cause.asWarning();
     }
 

@@ -206,9 +206,11 @@ public final class Diagnoser {
         boolean runtimeWorks = cluster.evidenceOf(host).runtimeFailure().isEmpty();
         boolean hostWorks = !hostChecks.hasUnusableDisk() && !hostChecks.hasWrongDate() && !certificates.blocks(host);
         if (ComponentState.hasStaticPods(host) && runtimeWorks) {
-            kubelet.findCause()
-                    .or(() -> kubelet.describeUnexplainedFailure().filter(_ -> hostWorks))
-                    .ifPresent(causes::add);
+            var cause = kubelet.findCause();
+            if (cause.isEmpty() && hostWorks) {
+                cause = kubelet.describeUnexplainedFailure();
+            }
+            cause.ifPresent(causes::add);
         }
         // A kubelet without a known systemd unit is not reported as a root cause, so it must not hide the failure of a
         // pod.
@@ -236,24 +238,31 @@ public final class Diagnoser {
             var member = new MemberStateChecks(cluster, commands, host);
             boolean partitioned = partitions.stream()
                     .anyMatch(cause -> !cluster.hasQuorum() || cause.hosts().contains(host.host()));
-            return member.findCause()
-                    .or(() -> member.describeSymptom()
-                            .filter(_ -> canStart && !partitioned && !MemberDiagnostics.isLearner(host)));
+            var cause = member.findCause();
+            if (cause.isEmpty() && canStart && !partitioned && !MemberDiagnostics.isLearner(host)) {
+                return member.describeSymptom();
+            }
+            return cause;
         }
         var checks = new ComponentChecks(cluster, commands, host, component);
-        var apiServer = new ApiReadinessChecks(cluster, commands, host);
+        var cause = checks.findCause();
+        if (cause.isPresent() || !canStart) {
+            return cause;
+        }
         if (component.equals(API_SERVER)) {
-            return checks.findCause().or(() -> apiServer.describeSymptom().filter(_ -> canStart));
+            return new ApiReadinessChecks(cluster, commands, host).describeSymptom();
         }
         boolean apiServerReady = cluster.evidenceOf(host).apiServerFailure().isEmpty()
                 && ApiServerAddress.of(host).isPresent();
-        return checks.findCause()
-                .or(() -> checks.describeUnexplainedFailure()
-                        .filter(_ -> canStart
-                                && apiServerReady
-                                && !services.isRequestPathBroken()
-                                && cluster.alarms().isEmpty()
-                                && !checks.hasLostLeadershipToOtherHost()));
+        var failure = checks.describeUnexplainedFailure();
+        if (failure.isPresent()
+                && apiServerReady
+                && !services.isRequestPathBroken()
+                && cluster.alarms().isEmpty()
+                && !checks.hasLostLeadershipToOtherHost()) {
+            return failure;
+        }
+        return Optional.empty();
     }
 
     private List<String> listClusterNotes() {

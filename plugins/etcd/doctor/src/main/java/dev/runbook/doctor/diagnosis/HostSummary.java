@@ -41,12 +41,17 @@ public record HostSummary(
             return new HostSummary(name, "failed", none, none, none, none, none, none, unknown, unknown);
         }
         var evidence = cluster.evidenceOf(host);
-        boolean hasPods = ComponentState.hasStaticPods(host);
+        Optional<String> runtime = Optional.empty();
+        Optional<String> kubelet = Optional.empty();
+        if (ComponentState.hasStaticPods(host)) {
+            runtime = Optional.of(evidence.runtimeFailure().isPresent() ? "down" : OK);
+            kubelet = describeComponentState(ComponentState.of(host, KUBELET), OK);
+        }
         return new HostSummary(
                 name,
                 OK,
-                Optional.of(evidence.runtimeFailure().isPresent() ? "down" : OK).filter(_ -> hasPods),
-                describeComponentState(ComponentState.of(host, KUBELET), OK).filter(_ -> hasPods),
+                runtime,
+                kubelet,
                 describeComponentState(ComponentState.of(host, ETCD), describeRunningMember(host)),
                 ApiServerAddress.of(host).map(_ -> evidence.apiServerFailure().isPresent() ? "not ready" : OK),
                 host.member()

@@ -309,21 +309,25 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
         if (!ComponentState.of(host, ETCD).hasProcess()) {
             return createEtcdComponentChecks().describeUnexplainedFailure();
         }
+        var problem = MemberDiagnostics.checkForPermanentlyUnreachableMember(host);
+        if (problem.isPresent() && (isReachableOnPeerPort() || !isTlsFailure())) {
+            return Optional.of(Cause.onHost(
+                    CauseKind.CERTIFICATE_REJECTED,
+                    host,
+                    "etcd is running, but cannot be queried",
+                    MemberDiagnostics.describeUnreachableReason(host).stream().toList(),
+                    NextStep.fromHint(problem.get().next())));
+        }
         var log = cluster.etcdLogOf(host);
-        return MemberDiagnostics.checkForPermanentlyUnreachableMember(host)
-                .filter(_ -> isReachableOnPeerPort() || !isTlsFailure())
-                .map(problem -> Cause.onHost(
-                        CauseKind.CERTIFICATE_REJECTED,
-                        host,
-                        "etcd is running, but cannot be queried",
-                        MemberDiagnostics.describeUnreachableReason(host).stream()
-                                .toList(),
-                        NextStep.fromHint(problem.next())))
-                .or(() -> log.findLastMessage(CERTIFICATE_ERROR).map(this::describeRejectedCertificate))
-                .or(() -> log.findLastMessage(SLOW_SYNC)
-                        .filter(_ -> host.memberStatus().isEmpty() && isReachableOnPeerPort() && cluster.hasQuorum())
-                        .map(message -> LatencyChecks.describeSlowDisk(host, List.of("etcd log: " + message))))
-                .or(this::describeUnresponsiveMember);
+        var certificateError = log.findLastMessage(CERTIFICATE_ERROR);
+        if (certificateError.isPresent()) {
+            return Optional.of(describeRejectedCertificate(certificateError.get()));
+        }
+        var slowSync = log.findLastMessage(SLOW_SYNC);
+        if (slowSync.isPresent() && host.memberStatus().isEmpty() && isReachableOnPeerPort() && cluster.hasQuorum()) {
+            return Optional.of(LatencyChecks.describeSlowDisk(host, List.of("etcd log: " + slowSync.get())));
+        }
+        return describeUnresponsiveMember();
     }
 
     /**
@@ -355,11 +359,13 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
         }
         if (isReachableOnPeerPort() || host.memberStatus().isPresent()) {
             // Without quorum, no member has a leader, and a member that has restarted does not respond to clients.
+            if (!cluster.hasQuorum()) {
+                return Optional.empty();
+            }
             return Optional.of(createEtcdComponentChecks()
-                            .describeSymptom(
-                                    host.memberStatus().isPresent() ? "has no leader" : "does not respond to clients",
-                                    createEtcdComponentChecks().quoteLog()))
-                    .filter(_ -> cluster.hasQuorum());
+                    .describeSymptom(
+                            host.memberStatus().isPresent() ? "has no leader" : "does not respond to clients",
+                            createEtcdComponentChecks().quoteLog()));
         }
         var restart = ComponentState.findUnit(host, ETCD)
                 .map(unit -> List.of("systemctl", "restart", "--no-block", unit.unit()))

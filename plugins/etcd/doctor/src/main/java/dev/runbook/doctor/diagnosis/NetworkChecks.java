@@ -39,12 +39,14 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .filter(url -> cluster.failedHosts().stream().noneMatch(host -> cluster.isUrlOfHost(url, host)))
                 .map(url -> "--initial-cluster lists " + url + ", which responds.")
                 .toList();
+        if (evidence.isEmpty()) {
+            return Optional.empty();
+        }
         var summary = "members are running on hosts that were not examined";
         var step =
                 NextStep.createManualStep("Add those hosts to the etcd group of the inventory, then run doctor again."
                         + " Do not restore the cluster, because those members may have quorum.");
-        return Optional.of(Cause.inCluster(CauseKind.INVENTORY_MISMATCH, summary, evidence, step))
-                .filter(_ -> !evidence.isEmpty());
+        return Optional.of(Cause.inCluster(CauseKind.INVENTORY_MISMATCH, summary, evidence, step));
     }
 
     /** Reports the peer names that do not resolve, except where a partition already has that explanation. */
@@ -85,11 +87,12 @@ record NetworkChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 "Check the power, the network and the SSH settings of the host.",
                 commands.formatAsLoginUser(host, "uptime"));
         var cause = Cause.onHosts(CauseKind.HOST_UNREACHABLE, hosts, "the host is unreachable", evidence, check);
-        return entry.filter(_ -> cluster.hasQuorum())
-                .map(member -> cause.withAlternative(NextStep.createHarmlessStep(
-                        "If the host is gone for good, remove its member, and then remove the host from the inventory.",
-                        commands.formatApply("remove-member", "member=" + member.id()))))
-                .orElse(cause);
+        if (entry.isEmpty() || !cluster.hasQuorum()) {
+            return cause;
+        }
+        return cause.withAlternative(NextStep.createHarmlessStep(
+                "If the host is gone for good, remove its member, and then remove the host from the inventory.",
+                commands.formatApply("remove-member", "member=" + entry.get().id())));
     }
 
     /** Attributes the blocked connections to as few hosts as possible, because both ends of a connection notice. */

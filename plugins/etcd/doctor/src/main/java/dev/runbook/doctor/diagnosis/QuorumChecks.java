@@ -388,11 +388,11 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var backup = cluster.evidence()
                 .backup()
                 .filter(found -> conflict.isEmpty() || found.isOf(cluster.facts()))
-                .filter(found -> cluster.hasQuorum() ? found.isMissingFromCluster() : conflict.isPresent())
-                // The missing data may be on an unmounted disk or in another directory, which is reported instead.
-                .filter(_ -> cluster.etcdHosts().stream()
-                        .allMatch(host -> ClusterView.findMissingMount(host).isEmpty()
-                                && cluster.dataStateOf(host) != MemberDataState.DISPLACED));
+                .filter(found -> cluster.hasQuorum() ? found.isMissingFromCluster() : conflict.isPresent());
+        // The missing data may be on an unmounted disk or in another directory, which is reported instead.
+        if (backup.isPresent() && cluster.etcdHosts().stream().anyMatch(this::mayHaveDataElsewhere)) {
+            backup = Optional.empty();
+        }
         var steps = new ArrayList<NextStep>();
         var evidence = new ArrayList<String>();
         conflict.ifPresent(found -> {
@@ -411,16 +411,22 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
             steps.add(isFirst ? 0 : steps.size(), restore.withDataLoss(List.of(premise)));
             steps.add(isCertain ? steps.size() : 0, NextStep.createManualStep(RELEASE_BACKUP));
         });
+        if (steps.isEmpty()) {
+            return Optional.empty();
+        }
         var summary = "the cluster may lack writes that "
                 + conflict.map(found -> found.directory().host()).orElse("a backup") + " has";
         return Optional.of(new Cause(
-                        CauseKind.CLUSTER_LACKS_WRITES,
-                        isCertain ? Severity.ERROR : Severity.WARNING,
-                        List.of(),
-                        summary,
-                        evidence,
-                        prependCheckOfAbsentMembers(steps)))
-                .filter(_ -> !steps.isEmpty());
+                CauseKind.CLUSTER_LACKS_WRITES,
+                isCertain ? Severity.ERROR : Severity.WARNING,
+                List.of(),
+                summary,
+                evidence,
+                prependCheckOfAbsentMembers(steps)));
+    }
+
+    private boolean mayHaveDataElsewhere(HostFacts host) {
+        return ClusterView.findMissingMount(host).isPresent() || cluster.dataStateOf(host) == MemberDataState.DISPLACED;
     }
 
     private List<NextStep> buildConflictSteps(DataConflict conflict) {

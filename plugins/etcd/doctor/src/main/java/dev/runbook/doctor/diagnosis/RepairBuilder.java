@@ -29,11 +29,13 @@ record RepairBuilder(ClusterView cluster, ShellCommandBuilder commands, HostFact
     }
 
     Optional<NextStep> unmask(ConfigurationFault fault) {
+        if (!fault.description().endsWith("LoadState is masked")
+                || fault.component().equals(ETCD)) {
+            return Optional.empty();
+        }
         var unit = ControlPlaneComponent.unitName(fault.component());
         var sequence = List.of(List.of("systemctl", "unmask", unit), List.of("systemctl", "restart", unit));
-        return Optional.of(buildStep("Unmask and start " + unit + ".", fault.component(), sequence))
-                .filter(_ -> fault.description().endsWith("LoadState is masked")
-                        && !fault.component().equals(ETCD));
+        return Optional.of(buildStep("Unmask and start " + unit + ".", fault.component(), sequence));
     }
 
     /** Gives a setting the value that most hosts have, in a manifest or in a file of the kubelet or the runtime. */
@@ -68,8 +70,10 @@ record RepairBuilder(ClusterView cluster, ShellCommandBuilder commands, HostFact
             return Optional.of(buildStep(description, component, sequence));
         }
         var lines = manifest.stream().flatMap(file -> file.text().lines());
-        return Optional.of(buildStep(description, component, buildManifestEdit(setting.file(), edit)))
-                .filter(_ -> lines.filter(Pattern.compile(find).asPredicate()).count() == 1);
+        if (lines.filter(Pattern.compile(find).asPredicate()).count() != 1) {
+            return Optional.empty();
+        }
+        return Optional.of(buildStep(description, component, buildManifestEdit(setting.file(), edit)));
     }
 
     private NextStep buildStep(String description, String component, List<List<String>> sequence) {

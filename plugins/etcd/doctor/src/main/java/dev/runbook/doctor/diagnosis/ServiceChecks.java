@@ -132,6 +132,9 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     private Optional<Cause> checkEndpoint() {
         var failed = listFailedEndpointRequests();
+        if (failed.isEmpty()) {
+            return Optional.empty();
+        }
         var evidence = new LinkedHashSet<String>();
         failed.forEach(
                 request -> evidence.add(request.url() + ": " + request.error().orElseThrow()));
@@ -157,8 +160,7 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
                     + " name resolution, routes and firewall.";
         }
         var step = NextStep.createManualStep(advice);
-        return Optional.of(Cause.onHosts(CauseKind.ENDPOINT_DOWN, hosts, summary, List.copyOf(evidence), step))
-                .filter(_ -> !failed.isEmpty());
+        return Optional.of(Cause.onHosts(CauseKind.ENDPOINT_DOWN, hosts, summary, List.copyOf(evidence), step));
     }
 
     private Optional<Cause> checkComponent(HostFacts host, String component, List<Cause> causes) {
@@ -168,8 +170,11 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 || (component.equals(API_SERVER) && hasExpiredKubeconfig(host))) {
             return Optional.empty();
         }
-        return findRejectedWrite(host)
-                .filter(_ -> component.equals(API_SERVER) && !isEndpointDown())
+        Optional<Symptom> rejectedWrite = Optional.empty();
+        if (component.equals(API_SERVER) && !isEndpointDown()) {
+            rejectedWrite = findRejectedWrite(host);
+        }
+        return rejectedWrite
                 .or(() -> services().findSymptom(host.host(), component))
                 .filter(symptom ->
                         !symptom.dependsOnApi() || !(lacksApi || isRequestPathBroken() || lacksPermission(component)))
@@ -301,8 +306,10 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var text = byReason.values().stream()
                 .map(ServiceChecks::describeSkippedChecks)
                 .collect(Collectors.joining("; "));
-        return Optional.of("Not checked: " + Cause.maskSecretsAndEscape(text) + ".")
-                .filter(_ -> !text.isEmpty());
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("Not checked: " + Cause.maskSecretsAndEscape(text) + ".");
     }
 
     private static String describeSkippedChecks(List<SkippedCheck> checks) {

@@ -136,13 +136,14 @@ public record ShellCommandBuilder(
 
     /** Returns the command that shows the end of a component's log. */
     String formatShowLog(HostFacts host, String component) {
-        return ComponentState.findUnit(host, component)
-                .map(SystemdUnitFacts::unit)
-                .or(() -> Optional.of(ControlPlaneComponent.KUBELET_UNIT)
-                        .filter(_ -> component.equals(ComponentState.KUBELET)))
-                .map(unit -> formatOnHost(host, "journalctl", "--no-pager", "-n", "50", "-u", unit))
-                .orElseGet(() -> formatOnHost(
-                        host, "sh", "-c", "tail -n 30 /var/log/pods/kube-system_*/" + component + "/*.log"));
+        var unit = ComponentState.findUnit(host, component).map(SystemdUnitFacts::unit);
+        if (unit.isEmpty() && component.equals(ComponentState.KUBELET)) {
+            unit = Optional.of(ControlPlaneComponent.KUBELET_UNIT);
+        }
+        if (unit.isPresent()) {
+            return formatOnHost(host, "journalctl", "--no-pager", "-n", "50", "-u", unit.get());
+        }
+        return formatOnHost(host, "sh", "-c", "tail -n 30 /var/log/pods/kube-system_*/" + component + "/*.log");
     }
 
     /** Returns the command that runs etcdctl against the host's running member, in its container if necessary. */

@@ -58,9 +58,11 @@ record WalChecks(ClusterView cluster) {
     }
 
     Optional<Cause> findCause() {
+        if (!cluster.hasQuorum()) {
+            return Optional.empty();
+        }
         return cluster.evidence()
                 .backup()
-                .filter(_ -> cluster.hasQuorum())
                 .flatMap(backup -> findLongestLog()
                         .filter(log -> log.isOfCluster(backup.data().clusterId()) && !log.reachesBackTo(backup.taken()))
                         .map(log -> Cause.inCluster(

@@ -139,12 +139,14 @@ final class ClusterObjectReader {
 
     private static Optional<String> describeIfNotReady(JsonNode object) {
         var ready = Kubectl.findCondition(object, "Ready");
+        if (readText(ready, "/status").equals("True")) {
+            return Optional.empty();
+        }
         var reasons = object.at("/status/containerStatuses").findValuesAsString("reason");
         var message = reasons.contains("OOMKilled")
                 ? "the container was killed because it ran out of memory (OOMKilled)"
                 : ready.path("message").asString("the kubelet has not reported it as ready");
-        return Optional.of(readText(object, "/metadata/name") + ": " + message)
-                .filter(_ -> !readText(ready, "/status").equals("True"));
+        return Optional.of(readText(object, "/metadata/name") + ": " + message);
     }
 
     private void addSymptom(HostFacts host, String component, String summary, String evidence) {

@@ -255,12 +255,13 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
             }
             for (var directory : PARKING_DIRECTORIES) {
                 var path = directory + "/" + component + ".yaml";
-                queryHost(new HostQuery.FileStatQuery(path), HostQueryResult.PathInfo.class)
+                var manifest = queryHost(new HostQuery.FileStatQuery(path), HostQueryResult.PathInfo.class)
                         .filter(file -> file.kind() == HostQueryResult.FileType.FILE)
-                        .filter(file -> file.attributes().uid() == 0)
-                        .filter(_ ->
-                                !directory.equals(host.manifests().orElseThrow().path()))
-                        .ifPresent(_ -> moved.putIfAbsent(component, path));
+                        .filter(file -> file.attributes().uid() == 0);
+                if (manifest.isPresent()
+                        && !directory.equals(host.manifests().orElseThrow().path())) {
+                    moved.putIfAbsent(component, path);
+                }
             }
         }
         return moved;

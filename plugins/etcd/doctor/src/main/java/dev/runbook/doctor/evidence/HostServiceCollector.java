@@ -98,8 +98,10 @@ final class HostServiceCollector {
         var unit = ComponentState.findUnit(host, component).map(SystemdUnitFacts::unit);
         var arguments = new ArrayList<>(List.of(component, unit.orElse("")));
         // A member that does not respond yet may still be creating its files.
-        var member = host.member().filter(_ -> host.memberStatus().isPresent());
-        member.ifPresent(own -> arguments.addAll(List.of(own.data().path() + "/member/snap", own.walPath())));
+        if (host.memberStatus().isPresent()) {
+            host.member()
+                    .ifPresent(own -> arguments.addAll(List.of(own.data().path() + "/member/snap", own.walPath())));
+        }
         return new ServiceQuery("doctor_sample_process", arguments);
     }
 

@@ -33,10 +33,13 @@ record Kubectl(HostConnection host, List<String> options) {
             if (fields.length < 3) {
                 return new Response("", Optional.of("kubectl could not be run: " + result));
             }
+            if (fields[1].equals("0")) {
+                return new Response(fields[0], Optional.empty());
+            }
             var message = fields[2].isBlank()
                     ? "kubectl timed out or was killed (exit status " + fields[1] + ")"
                     : PASSED_CHECK.matcher(fields[2]).replaceAll("").strip().replaceAll("\\s*\n\\s*", " ");
-            return new Response(fields[0], Optional.of(message).filter(_ -> !fields[1].equals("0")));
+            return new Response(fields[0], Optional.of(message));
         }
     }
 

@@ -45,9 +45,12 @@ final class MemberFileCheck {
             }
             expected = sequence - 1;
         }
-        return expected < 0
-                ? Optional.of("The write-ahead log has no segment.")
-                : Optional.of("The write-ahead log does not reach back to a *.snap file.")
-                        .filter(_ -> needsSnapshot);
+        if (expected < 0) {
+            return Optional.of("The write-ahead log has no segment.");
+        }
+        if (needsSnapshot) {
+            return Optional.of("The write-ahead log does not reach back to a *.snap file.");
+        }
+        return Optional.empty();
     }
 }

@@ -39,10 +39,14 @@ record ProcessSample(String host, String component, String output) {
             found.add(new Symptom(host, component, "fails its health check", describeResponse()));
         }
         // The readiness of an API server is also checked in other ways.
-        find("skipped")
-                .or(() -> Optional.of("anonymous requests are rejected").filter(_ -> rejectsAnonymousRequests()))
-                .filter(_ -> !component.equals(API_SERVER))
-                .ifPresent(why -> found.add(new SkippedCheck("the health of " + component, Optional.of(host), why)));
+        if (!component.equals(API_SERVER)) {
+            var skipReason = find("skipped");
+            if (skipReason.isEmpty() && rejectsAnonymousRequests()) {
+                skipReason = Optional.of("anonymous requests are rejected");
+            }
+            skipReason.ifPresent(
+                    why -> found.add(new SkippedCheck("the health of " + component, Optional.of(host), why)));
+        }
         findElectionError()
                 .map(error -> List.of(component + " log: " + error))
                 .map(log -> new Symptom(host, component, "cannot take part in the leader election", log, true))

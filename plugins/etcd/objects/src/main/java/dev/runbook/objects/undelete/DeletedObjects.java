@@ -86,15 +86,13 @@ final class DeletedObjects implements ObjectSource {
         boolean exists = change.kind() == LoggedChange.Kind.WRITE
                 && !ObjectState.of(MemorySegment.ofArray(decrypt(key, change.value())))
                         .terminating();
-        keys.put(
-                key,
-                !exists && (old.exists() || old.deletion().isEmpty())
-                        ? new KeyHistory(
-                                change,
-                                false,
-                                Optional.of(change),
-                                Optional.of(old.last()).filter(_ -> old.exists()))
-                        : new KeyHistory(change, exists, old.deletion(), old.valueBefore()));
+        if (!exists && old.exists()) {
+            keys.put(key, new KeyHistory(change, false, Optional.of(change), Optional.of(old.last())));
+        } else if (!exists && old.deletion().isEmpty()) {
+            keys.put(key, new KeyHistory(change, false, Optional.of(change), Optional.empty()));
+        } else {
+            keys.put(key, new KeyHistory(change, exists, old.deletion(), old.valueBefore()));
+        }
     }
 
     private void chooseValues() {

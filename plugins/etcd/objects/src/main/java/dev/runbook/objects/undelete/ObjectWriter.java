@@ -396,7 +396,8 @@ final class ObjectWriter {
                     "the object was restored, but was then deleted by another client or a Kubernetes controller");
         }
         var reasons = new ArrayList<String>();
-        var obstacle = ReadinessChecker.findNotReadyReason(current.get()).filter(_ -> requireReady);
+        Optional<String> obstacle =
+                requireReady ? ReadinessChecker.findNotReadyReason(current.get()) : Optional.empty();
         obstacle.ifPresent(reasons::add);
         reasons.add(
                 planned.reason().isEmpty()

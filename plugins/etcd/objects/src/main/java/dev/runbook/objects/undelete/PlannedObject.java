@@ -83,17 +83,18 @@ public record PlannedObject(
 
     /** Returns the YAML of a Kubernetes object before and after the restore, if the object is overwritten. */
     public Optional<Change> findChange() {
-        return live.filter(_ -> action == Action.OVERWRITE || action == Action.REVERT)
-                .map(current -> {
-                    var before = selectComparedFields(current);
-                    var after = selectComparedFields(object).put("apiVersion", current.apiVersion());
-                    if (object.isType("Secret")) {
-                        redactSecretValues(before.path("data"), after.path("data"));
-                        // kubectl and other tools store a copy of the Secret data in an annotation.
-                        redactSecretValues(before.at("/metadata/annotations"), after.at("/metadata/annotations"));
-                    }
-                    return new Change(toSortedYaml(before), toSortedYaml(after));
-                });
+        if (live.isEmpty() || (action != Action.OVERWRITE && action != Action.REVERT)) {
+            return Optional.empty();
+        }
+        var current = live.get();
+        var before = selectComparedFields(current);
+        var after = selectComparedFields(object).put("apiVersion", current.apiVersion());
+        if (object.isType("Secret")) {
+            redactSecretValues(before.path("data"), after.path("data"));
+            // kubectl and other tools store a copy of the Secret data in an annotation.
+            redactSecretValues(before.at("/metadata/annotations"), after.at("/metadata/annotations"));
+        }
+        return Optional.of(new Change(toSortedYaml(before), toSortedYaml(after)));
     }
 
     /** A reverted object is not created again, so the diff must include the fields that a creation changes or omits. */

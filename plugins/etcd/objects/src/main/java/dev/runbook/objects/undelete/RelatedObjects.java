@@ -146,7 +146,10 @@ public final class RelatedObjects {
             related.addObjectsOfNamespaceOrCrd(RegistryKey.of(target));
         }
         related.addDependencies();
-        return Optional.of(related).filter(_ -> !related.objects.isEmpty() || !related.unreadable.isEmpty());
+        if (related.objects.isEmpty() && related.unreadable.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(related);
     }
 
     /** Collects the objects with the given etcd keys and their dependencies, in the Kubernetes cluster to which {@code sample} belongs. */

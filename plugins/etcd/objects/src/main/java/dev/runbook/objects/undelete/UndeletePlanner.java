@@ -101,17 +101,17 @@ public record UndeletePlanner(
         related.objects()
                 .forEach(each -> deleted.describeOrigin(each.key())
                         .ifPresent(origin -> origins.put(each.object().uid(), origin)));
-        var objects = plan.objects().stream()
-                .map(planned -> Optional.ofNullable(origins.get(planned.object().uid()))
-                        .filter(_ -> planned.action() == PlannedObject.Action.CREATE
-                                || planned.action() == PlannedObject.Action.OVERWRITE)
-                        .map(planned::withNote)
-                        .orElse(planned))
-                .toList();
+        var objects = new ArrayList<PlannedObject>();
+        for (var planned : plan.objects()) {
+            var origin = origins.get(planned.object().uid());
+            boolean isRestored = planned.action() == PlannedObject.Action.CREATE
+                    || planned.action() == PlannedObject.Action.OVERWRITE;
+            objects.add(origin != null && isRestored ? planned.withNote(origin) : planned);
+        }
         return new UndeletePlan(
                 plan.source(),
                 plan.cluster(),
-                objects,
+                List.copyOf(objects),
                 plan.unreadable(),
                 deleted.listUnrecoverable(),
                 List.copyOf(warnings),

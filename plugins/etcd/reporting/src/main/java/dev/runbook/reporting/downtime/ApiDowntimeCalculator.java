@@ -174,7 +174,10 @@ public final class ApiDowntimeCalculator implements DowntimeTracker {
 
     @Override
     public Optional<Instant> unavailableSince() {
-        return stopped.filter(_ -> !hasDowntimeEnded() && !ended).map(DowntimeBoundary::at);
+        if (hasDowntimeEnded() || ended) {
+            return Optional.empty();
+        }
+        return stopped.map(DowntimeBoundary::at);
     }
 
     private boolean hasDowntimeEnded() {

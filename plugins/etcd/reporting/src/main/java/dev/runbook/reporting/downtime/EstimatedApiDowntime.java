@@ -80,9 +80,10 @@ public record EstimatedApiDowntime(Map<ApiDowntimePhase, Duration> phases, Optio
         StepDurationEstimator.estimateDatabaseReadTimes(steps)
                 .forEach((phase, minimum) ->
                         phases.computeIfPresent(phase, (_, length) -> Collections.max(List.of(length, minimum))));
-        return Optional.of(new EstimatedApiDowntime(
-                phases,
-                earlier.map(MeasuredApiDowntime::run).filter(_ -> !measured.isEmpty() && phases.equals(unadjusted))));
+        if (measured.isEmpty() || !phases.equals(unadjusted)) {
+            return Optional.of(new EstimatedApiDowntime(phases, Optional.empty()));
+        }
+        return Optional.of(new EstimatedApiDowntime(phases, earlier.map(MeasuredApiDowntime::run)));
     }
 
     /**

@@ -106,8 +106,10 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
 
         /** Returns the backup store that the {@code to} parameter names, or empty if it names a file. */
         Optional<String> store() {
-            return to.filter(_ -> isBackupStore(to, via, encryptTo, signWith))
-                    .map(store -> store.replaceFirst("/+$", ""));
+            if (to.isEmpty() || !isBackupStore(to, via, encryptTo, signWith)) {
+                return Optional.empty();
+            }
+            return Optional.of(to.get().replaceFirst("/+$", ""));
         }
 
         /**
@@ -253,6 +255,10 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
             return planNoOpForHostNotTakingSnapshot(chosen, outputs);
         }
         var member = context.facts().member().orElseThrow();
+        Optional<Problem> unencrypted = Optional.empty();
+        if (parameters.encryptTo().isEmpty()) {
+            unencrypted = Optional.of(createUnencryptedWarning(target));
+        }
         return PlannedActions.builder()
                 .actions(List.of(new BackupAction.BackUpSnapshot(
                         member.access(),
@@ -260,11 +266,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                         target,
                         computeSnapshotTimeout(context, chosen))))
                 .outputs(outputs)
-                .warnings(listWarnings(
-                        parameters,
-                        context,
-                        Optional.of(createUnencryptedWarning(target))
-                                .filter(_ -> parameters.encryptTo().isEmpty())))
+                .warnings(listWarnings(parameters, context, unencrypted))
                 .build();
     }
 
@@ -294,11 +296,12 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         if (context.host().equals(chosen)) {
             return planDownload(parameters, context, outputs, target);
         }
-        return findSplitClusterToSnapshot(context)
-                .filter(_ -> parameters.to().isEmpty())
-                .map(other -> target.resolveSibling("snapshot-of-" + other.id() + ".db"))
-                .map(file -> planDownload(parameters, context, outputs, file))
-                .orElseGet(() -> planNoOpForHostNotTakingSnapshot(chosen, outputs));
+        var other = findSplitClusterToSnapshot(context);
+        if (other.isEmpty() || parameters.to().isPresent()) {
+            return planNoOpForHostNotTakingSnapshot(chosen, outputs);
+        }
+        var file = target.resolveSibling("snapshot-of-" + other.get().id() + ".db");
+        return planDownload(parameters, context, outputs, file);
     }
 
     /**
@@ -364,8 +367,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
                             + " file on the controller");
         }
         var actions = new ActionListBuilder(context.predictedHostState());
-        var noSpace =
-                checkDiskSpace(context, member).filter(_ -> parameters.to().isEmpty());
+        Optional<Problem> noSpace = parameters.to().isEmpty() ? checkDiskSpace(context, member) : Optional.empty();
         if (noSpace.isPresent() && !parameters.allow().contains(noSpace.get().code())) {
             return StepPlan.PlanningFailure.createFailure(noSpace.get());
         }

@@ -82,11 +82,12 @@ public final class PostRestoreCheckStep extends ControlPlaneStep<PostRestoreChec
         restartComponents(context, actions, parameters.restart());
         // Check the Kubernetes leases on only one host, because every etcd member has the same data.
         var reporter = context.listEtcdMemberHosts().stream().findFirst().orElse("");
-        context.facts()
-                .member()
-                .filter(_ -> reporter.equals(context.host()))
-                .flatMap(member -> buildLeaseRenewalCheck(member, context))
-                .ifPresent(actions::add);
+        if (reporter.equals(context.host())) {
+            context.facts()
+                    .member()
+                    .flatMap(member -> buildLeaseRenewalCheck(member, context))
+                    .ifPresent(actions::add);
+        }
         if (!actions.isEmpty()) {
             return StepPlan.PlannedActions.of(actions.toList());
         }

@@ -101,9 +101,11 @@ public final class PreflightStep extends ControlPlaneStep<PreflightStep.Paramete
 
     @Override
     public List<Problem> checkLocalFiles(Parameters parameters, SnapshotReader snapshots, ControllerFileAccess files) {
+        if (parameters.allow().contains("snapshot-hash-mismatch")) {
+            return List.of();
+        }
         return parameters
                 .snapshot()
-                .filter(_ -> !parameters.allow().contains("snapshot-hash-mismatch"))
                 .map(path -> SnapshotFileChecks.checkSnapshot(snapshots, path))
                 .orElse(List.of());
     }

@@ -288,9 +288,11 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
          */
         private Optional<StepPlan> rejectOrSkipIfUnverifiable() {
             if (parameters.members() == MemberHealthRequirement.ALL) {
-                return MemberDiagnostics.checkForPermanentlyUnreachableMember(context.facts())
-                        .filter(_ -> !context.shouldRenewExpiredCertificates())
-                        .map(StepPlan.PlanningFailure::createFailure);
+                var problem = MemberDiagnostics.checkForPermanentlyUnreachableMember(context.facts());
+                if (problem.isEmpty() || context.shouldRenewExpiredCertificates()) {
+                    return Optional.empty();
+                }
+                return Optional.of(StepPlan.PlanningFailure.createFailure(problem.get()));
             }
             if (findHealthyHosts().isEmpty()) {
                 var reasons = MemberDiagnostics.describeUnreachableReasons(context);
@@ -488,7 +490,7 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                     context.cluster().findUnreachableInGroup("etcd").isEmpty();
             var clusterVersion = EtcdVersion.find(version).map(EtcdVersion::toClusterVersion);
             addWaitAction(new ControlPlaneProbe.MemberVersionProbe(
-                    member.access(), version, clusterVersion.filter(_ -> allReachable)));
+                    member.access(), version, allReachable ? clusterVersion : Optional.empty()));
         }
     }
 }

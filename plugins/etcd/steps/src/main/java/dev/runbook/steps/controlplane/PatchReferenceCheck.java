@@ -15,7 +15,6 @@ import dev.runbook.controlplane.configuration.ConfigurationFault;
 import dev.runbook.controlplane.configuration.HostFile;
 import dev.runbook.controlplane.configuration.HostResources;
 import dev.runbook.controlplane.facts.HostFacts;
-import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.runtime.facts.FileFacts;
 import dev.runbook.steps.shared.ControlPlaneComponent;
@@ -55,10 +54,11 @@ record PatchReferenceCheck(PatchManifestStep.Parameters parameters, HostFacts ho
         var state = context.predictedHostState();
         var resources = new HostResources(path -> predictFile(state, path));
         for (var query : listQueries()) {
+            var result = context.findResult(query);
             // An earlier command may have started a server or added an address.
-            context.findResult(query)
-                    .filter(_ -> !state.hasUntrackedChanges())
-                    .ifPresent(result -> resources.addResult(query, result));
+            if (result.isPresent() && !state.hasUntrackedChanges()) {
+                resources.addResult(query, result.get());
+            }
         }
         var neighbors = ControlPlaneComponent.ALL.stream()
                 .flatMap(name -> host.manifest(name).stream()
@@ -70,9 +70,10 @@ record PatchReferenceCheck(PatchManifestStep.Parameters parameters, HostFacts ho
                                         .orElse(file.text()),
                                 resources)))
                 .toList();
-        var diff = diffs.stream()
-                .findFirst()
-                .filter(_ -> host.manifest(parameters.part()).isPresent());
+        Optional<StepPlan.FileDiff> diff = Optional.empty();
+        if (host.manifest(parameters.part()).isPresent()) {
+            diff = diffs.stream().findFirst();
+        }
         var now = host.identity().clock();
         var existing =
                 read(diff.map(StepPlan.FileDiff::before), Map.of(), resources).findFaults(neighbors, now);
@@ -91,10 +92,10 @@ record PatchReferenceCheck(PatchManifestStep.Parameters parameters, HostFacts ho
             return ComponentConfiguration.readManifest(
                     part, host.manifest(part).orElseThrow().path(), manifest.get(), resources);
         }
-        var flags = new HashMap<>(host.member()
-                .filter(_ -> part.equals(ETCD))
-                .map(MemberFacts::flags)
-                .orElse(Map.of()));
+        var flags = new HashMap<String, String>();
+        if (part.equals(ETCD)) {
+            host.member().ifPresent(member -> flags.putAll(member.flags()));
+        }
         flags.putAll(changedFlags);
         return ComponentConfiguration.readFlags(part, "", flags, resources);
     }
@@ -108,21 +109,27 @@ record PatchReferenceCheck(PatchManifestStep.Parameters parameters, HostFacts ho
         var predicted = PathResolution.resolve(state, path, true) instanceof PathResolution.Resolved resolved
                 ? Optional.of(resolved.state())
                 : state.findPathState(path);
+        if (predicted.isPresent()) {
+            return Optional.of(
+                    switch (predicted.get()) {
+                        case PathState.AbsentPath _ -> HostFile.of(HostFile.Type.MISSING);
+                        case PathState.Directory _ -> HostFile.of(HostFile.Type.DIRECTORY);
+                        case PathState.TextFile file -> HostFile.withText(file.text());
+                        case PathState.HashedFile _ -> HostFile.of(HostFile.Type.FILE);
+                        case PathState.FileWithUnknownContent _, PathState.SymbolicLink _ ->
+                            HostFile.of(HostFile.Type.UNKNOWN);
+                    });
+        }
         // A changed path with the same name may be the same file, reached through a link that was not inspected.
         var name = path.substring(path.lastIndexOf('/'));
-        return predicted
-                .map(found -> switch (found) {
-                    case PathState.AbsentPath _ -> HostFile.of(HostFile.Type.MISSING);
-                    case PathState.Directory _ -> HostFile.of(HostFile.Type.DIRECTORY);
-                    case PathState.TextFile file -> HostFile.withText(file.text());
-                    case PathState.HashedFile _ -> HostFile.of(HostFile.Type.FILE);
-                    case PathState.FileWithUnknownContent _, PathState.SymbolicLink _ ->
-                        HostFile.of(HostFile.Type.UNKNOWN);
-                })
-                .or(() -> unknown.filter(_ -> state.files().changedPaths().stream()
-                        .anyMatch(changed -> changed.endsWith(name)
-                                || (path.startsWith(changed + "/")
-                                        && !(state.paths().get(changed) instanceof PathState.Directory)))));
+        for (var changed : state.files().changedPaths()) {
+            if (changed.endsWith(name)
+                    || (path.startsWith(changed + "/")
+                            && !(state.paths().get(changed) instanceof PathState.Directory))) {
+                return unknown;
+            }
+        }
+        return Optional.empty();
     }
 
     private Problem toProblem(ConfigurationFault fault) {

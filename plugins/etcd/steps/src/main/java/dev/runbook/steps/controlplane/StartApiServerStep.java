@@ -23,6 +23,7 @@ import dev.runbook.steps.shared.SystemdUnitManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Starts the API server, controller manager and scheduler that the {@code stop-apiserver} step stopped. */
 public final class StartApiServerStep extends ControlPlaneStep<StartApiServerStep.Parameters> {
@@ -102,7 +103,8 @@ public final class StartApiServerStep extends ControlPlaneStep<StartApiServerSte
         if (kubeletStarts && actions.isKubeletRunning()) {
             actions.add(new SystemdUnitAction.StopUnit(KUBELET_UNIT));
         }
-        var api = ApiServerAddress.of(context.facts()).filter(_ -> pods.contains(API_SERVER));
+        Optional<ApiServerAddress> api =
+                pods.contains(API_SERVER) ? ApiServerAddress.of(context.facts()) : Optional.empty();
         var first = kubeletStarts && api.isPresent() ? List.of(API_SERVER) : pods;
         var rest = pods.stream().filter(pod -> !first.contains(pod)).toList();
         mover.moveManifestsBack(actions, first);

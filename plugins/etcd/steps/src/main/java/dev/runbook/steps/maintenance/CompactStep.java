@@ -90,10 +90,15 @@ public final class CompactStep extends ControlPlaneStep<CompactStep.Parameters> 
         // Compact a full database even if automatic compaction is configured, because automatic compaction is evidently
         // not keeping up.
         boolean full = context.cluster().hasAlarms();
-        var skipReason = revision < 2
-                ? Optional.of(
-                        "there is nothing to compact, because the `keep` parameter retains all existing revisions")
-                : describeAutoCompaction(context.cluster()).filter(_ -> !parameters.always() && !full);
+        Optional<String> skipReason;
+        if (revision < 2) {
+            skipReason = Optional.of(
+                    "there is nothing to compact, because the `keep` parameter retains all existing revisions");
+        } else if (parameters.always() || full) {
+            skipReason = Optional.empty();
+        } else {
+            skipReason = describeAutoCompaction(context.cluster());
+        }
         var plan = MemberOperationPlanner.planMaintenanceStep(
                 context,
                 parameters.allow(),
@@ -121,8 +126,9 @@ public final class CompactStep extends ControlPlaneStep<CompactStep.Parameters> 
      * slightly larger than half a bbolt page take twice their size.
      */
     private static long estimateBytesInUse(Parameters parameters, ControlPlaneContext context) {
-        var snapshot = parameters.snapshot().filter(_ -> parameters.keep() == 0);
+        var snapshot = parameters.snapshot();
         if (snapshot.isEmpty()
+                || parameters.keep() != 0
                 || !(context.snapshots().read(snapshot.get())
                         instanceof SnapshotReader.SnapshotReadResult.ValidSnapshot(var facts))) {
             return 0;
@@ -152,7 +158,10 @@ public final class CompactStep extends ControlPlaneStep<CompactStep.Parameters> 
                 : known.stream()
                         .anyMatch(server -> !isZeroDurationOrCount(
                                 server.flag("etcd-compaction-interval").orElse("5m")));
-        return Optional.of("the API servers compact the history automatically").filter(_ -> compacting);
+        if (!compacting) {
+            return Optional.empty();
+        }
+        return Optional.of("the API servers compact the history automatically");
     }
 
     private static boolean isZeroDurationOrCount(String amount) {

@@ -195,10 +195,12 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
         // Transfer leadership only if the defragmentation will block the member for a long time, because a transfer
         // drops in-flight writes (findings/etcd-move-leader-drops-writes.sh). A leader that is blocked briefly still
         // commits the writes that other members receive, although it renews no leases.
-        serving.buildLeadershipTransfer().filter(_ -> longPause).ifPresent(actions::add);
+        if (longPause) {
+            serving.buildLeadershipTransfer().ifPresent(actions::add);
+        }
         RollingRestart.awaitQuorumWithoutMember(context).ifPresent(actions::add);
         actions.add(new MaintenanceAction.DefragmentMember(
-                endpoint, deadline, Optional.of(LONG_PAUSE).filter(_ -> protectsClients && !longPause)));
+                endpoint, deadline, protectsClients && !longPause ? Optional.of(LONG_PAUSE) : Optional.empty()));
         serving.awaitServingMembers(actions, deadline);
         serving.buildWriteCheck(parameters.slowestWrite()).ifPresent(actions::add);
         if (protectsClients && longPause) {

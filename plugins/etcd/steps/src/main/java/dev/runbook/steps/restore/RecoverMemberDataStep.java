@@ -216,11 +216,17 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                             .map(CandidateDataDirectory::toSource)
                             .toList()
                     : RecoverySource.listDirectories(context.cluster());
-            RecoverySource.checkForAbandonedRun(context.cluster())
-                    .filter(_ -> best.ownData())
-                    .or(() -> RecoverySource.checkIsNewest(
-                            best.toSource(), "the selected data on " + best.name(), known, "to use that data, pass "))
-                    .ifPresent(warnings::add);
+            var abandonedRun = RecoverySource.checkForAbandonedRun(context.cluster());
+            if (abandonedRun.isPresent() && best.ownData()) {
+                warnings.add(abandonedRun.get());
+            } else {
+                RecoverySource.checkIsNewest(
+                                best.toSource(),
+                                "the selected data on " + best.name(),
+                                known,
+                                "to use that data, pass ")
+                        .ifPresent(warnings::add);
+            }
             return warnings;
         }
 
@@ -471,8 +477,11 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                                         host + ": " + usable.folder() + " is the member's current data directory");
                                 continue;
                             }
-                            var etcd = EtcdServerBinary.find(facts).filter(_ -> !parameters.databaseOnly());
-                            found.add(new CandidateDataDirectory(host, usable, ownData, etcd));
+                            found.add(new CandidateDataDirectory(
+                                    host,
+                                    usable,
+                                    ownData,
+                                    parameters.databaseOnly() ? Optional.empty() : EtcdServerBinary.find(facts)));
                         }
                         case MemberDataOnDisk.DataCopy copy -> {
                             // The user decides whether data that no member uses belongs to this cluster.

@@ -55,8 +55,10 @@ public final class AvailabilityRule implements PlanRule {
 
     @Override
     public List<Problem> checkStep(Step source, PendingStep step) {
+        if (source.call().type().hasRole(StepExecutionRole.DECLARES_OUTAGE)) {
+            return List.of();
+        }
         return createCheck(step)
-                .filter(_ -> !source.call().type().hasRole(StepExecutionRole.DECLARES_OUTAGE))
                 .map(check -> check.findAvailabilityProblems(source.name()))
                 .orElse(List.of());
     }

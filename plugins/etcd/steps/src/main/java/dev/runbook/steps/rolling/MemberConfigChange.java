@@ -13,6 +13,7 @@ import dev.runbook.steps.shared.ControlPlaneContext;
 import dev.runbook.steps.shared.EtcdConfigEditor;
 import dev.runbook.steps.shared.RunDirectories;
 import dev.runbook.steps.shared.StaticPodRestart;
+import java.util.ArrayList;
 import java.util.Optional;
 
 /**
@@ -61,14 +62,16 @@ public record MemberConfigChange(
                     "the member's configuration cannot be changed safely: " + e.getMessage(),
                     e.hint().orElse("edit the member's configuration manually before the run"));
         }
-        var notes = findStagingDirectory()
-                .filter(_ -> replacesBinaries)
-                .map(path -> "the new binaries are not tracked by the package manager, and the next upgrade of the etcd"
-                        + " package will overwrite them; the previous binaries are retained in "
-                        + path);
+        var notes = new ArrayList<String>();
+        var stagingDirectory = findStagingDirectory();
+        if (replacesBinaries && stagingDirectory.isPresent()) {
+            notes.add("the new binaries are not tracked by the package manager, and the next upgrade of the etcd"
+                    + " package will overwrite them; the previous binaries are retained in "
+                    + stagingDirectory.get());
+        }
         return StepPlan.PlannedActions.builder()
                 .actions(actions.toList())
-                .notes(notes.stream().toList())
+                .notes(notes)
                 .diffs(edit.fileDiffs())
                 .build();
     }

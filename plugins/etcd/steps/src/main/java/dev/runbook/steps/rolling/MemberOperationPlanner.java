@@ -277,9 +277,11 @@ public record MemberOperationPlanner(
 
     /** Returns an action that tests a write to etcd, or empty if the database is full or etcdctl is missing. */
     public Optional<Action> buildWriteCheck(Duration timeout) {
-        return findLocalConnection()
-                .filter(_ -> !isDatabaseFull())
-                .map(connection -> new MaintenanceAction.CheckWriteLatency(connection, timeout));
+        var connection = findLocalConnection();
+        if (connection.isEmpty() || isDatabaseFull()) {
+            return Optional.empty();
+        }
+        return Optional.of(new MaintenanceAction.CheckWriteLatency(connection.get(), timeout));
     }
 
     /**
@@ -308,15 +310,21 @@ public record MemberOperationPlanner(
             actions.addWaitForProbe(new ControlPlaneProbe.MemberConsistencyProbe(all), deadline);
             return;
         }
-        // Each etcd member raises its own NOSPACE alarm when it receives a write while its database is full.
-        var alarms = Stream.concat(
-                        status.alarms().stream(), cluster.members().stream().map(peer -> NO_SPACE + peer.id()))
-                .filter(_ -> isDatabaseFull())
-                .distinct()
-                .toList();
+        var alarms = listToleratedAlarms();
         all.forEach(access -> actions.addWaitForProbe(
                 new ControlPlaneProbe.MemberStateProbe(
                         access, ExpectedMemberState.anyHealthyMember().withToleratedAlarms(alarms)),
                 deadline));
+    }
+
+    private List<String> listToleratedAlarms() {
+        if (!isDatabaseFull()) {
+            return List.of();
+        }
+        // Each etcd member raises its own NOSPACE alarm when it receives a write while its database is full.
+        return Stream.concat(
+                        status.alarms().stream(), cluster.members().stream().map(peer -> NO_SPACE + peer.id()))
+                .distinct()
+                .toList();
     }
 }

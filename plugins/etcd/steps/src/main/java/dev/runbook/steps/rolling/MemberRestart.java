@@ -92,8 +92,11 @@ public final class MemberRestart {
         boolean depends = member.source() instanceof MemberConfigSource.StaticPodSource
                 && context.facts().runsContainer(ControlPlaneComponent.API_SERVER)
                 && hasApiServerWithSingleEtcdEndpoint(context.facts());
-        return ApiServerAddress.of(context.facts())
-                .filter(_ -> depends && !serving.isDatabaseFull() && ServiceRestartChecks.hasActiveLease(context));
+        var api = ApiServerAddress.of(context.facts());
+        if (api.isPresent() && depends && !serving.isDatabaseFull() && ServiceRestartChecks.hasActiveLease(context)) {
+            return api;
+        }
+        return Optional.empty();
     }
 
     static boolean hasApiServerWithSingleEtcdEndpoint(HostFacts host) {
@@ -113,9 +116,9 @@ public final class MemberRestart {
                 actions,
                 withApiServer ? List.of(ETCD, ControlPlaneComponent.API_SERVER, "kubelet") : List.of(ETCD, "kubelet"));
         serving.addHealthCheckForAllMembers(actions, deadline);
-        serving.buildLeadershipTransfer()
-                .filter(_ -> context.facts().isLeader())
-                .ifPresent(actions::add);
+        if (context.facts().isLeader()) {
+            serving.buildLeadershipTransfer().ifPresent(actions::add);
+        }
         RollingRestart.awaitQuorumWithoutMember(context).ifPresent(actions::add);
         if (withApiServer) {
             ServiceRestartChecks.awaitApiServerInRollback(context, actions);

@@ -94,7 +94,8 @@ public record MemberWithOutdatedVersion(
         var deadline = context.computeTimeoutForDatabaseSize(Duration.ofMinutes(3));
         var kubelet = ControlPlaneComponent.KUBELET_UNIT;
         boolean pod = member.source() instanceof MemberConfigSource.StaticPodSource;
-        var api = ApiServerAddress.of(host).filter(_ -> pod && MemberRestart.hasApiServerWithSingleEtcdEndpoint(host));
+        boolean restartsApiServer = pod && MemberRestart.hasApiServerWithSingleEtcdEndpoint(host);
+        Optional<ApiServerAddress> api = restartsApiServer ? ApiServerAddress.of(host) : Optional.empty();
         var containers = api.isPresent() ? List.of(ControlPlaneComponent.API_SERVER, ETCD) : List.of(ETCD);
         return MemberConfigChange.withTargetVersion(next, context, member).buildStepPlan((actions, edit) -> {
             actions.waitForProbeDuringRollback(

@@ -12,6 +12,7 @@ import dev.runbook.api.action.SystemdUnitAction.RestartUnit;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.facts.ControlPlaneService;
+import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
@@ -219,19 +220,23 @@ public final class RollingRestart {
                 ApiServerAddress.of(context.facts())
                         .map(own -> new ControlPlaneProbe.ApiServerRedundancyProbe(
                                 own.createReadinessProbe(),
-                                others.stream()
-                                        .filter(_ -> required > 0)
-                                        .flatMap(host -> ApiServerAddress.of(host).stream())
-                                        .filter(other -> !other.host().equals(own.host()))
-                                        .map(other -> new Probe.HttpsHealthProbe(
-                                                other.host(),
-                                                other.port(),
-                                                own.createReadinessProbe().path(),
-                                                own.createReadinessProbe().caFile()))
-                                        .toList()));
+                                required > 0 ? buildProbesOfOtherApiServers(own, others) : List.of()));
         };
         return probe.map(check ->
                 new WaitForProbeAction(check, context.computeTimeoutForDatabaseSize(OTHER_HOSTS_TIMEOUT), direction));
+    }
+
+    private static List<Probe.HttpsHealthProbe> buildProbesOfOtherApiServers(
+            ApiServerAddress own, List<HostFacts> others) {
+        return others.stream()
+                .flatMap(host -> ApiServerAddress.of(host).stream())
+                .filter(other -> !other.host().equals(own.host()))
+                .map(other -> new Probe.HttpsHealthProbe(
+                        other.host(),
+                        other.port(),
+                        own.createReadinessProbe().path(),
+                        own.createReadinessProbe().caFile()))
+                .toList();
     }
 
     /**

@@ -60,13 +60,14 @@ public record DataConflict(Directory directory, DataFingerprint others) {
         var behind = others.stream()
                 .filter(other -> other.highestRevision() < own.revision())
                 .toList();
-        return others.stream()
+        var conflicting = others.stream()
                 .filter(other -> !own.hasNeverStoredKey() && isConflict(other.compareWith(own)))
-                .findFirst()
-                .or(() -> behind.stream()
-                        .filter(_ ->
-                                2 * behind.size() > cluster.hostsInGroup("etcd").size())
-                        .findFirst());
+                .findFirst();
+        if (conflicting.isEmpty()
+                && 2 * behind.size() > cluster.hostsInGroup("etcd").size()) {
+            return Optional.of(behind.getFirst());
+        }
+        return conflicting;
     }
 
     /** Returns whether the relation leaves it to the operator to choose between two copies. */

@@ -434,7 +434,10 @@ public final class EtcdConfigEditor {
         }
 
         Optional<String> environmentFile() {
-            return path.filter(_ -> readsEnvironmentFile).map(SystemdDropIn::toEnvironmentFile);
+            if (!readsEnvironmentFile) {
+                return Optional.empty();
+            }
+            return path.map(SystemdDropIn::toEnvironmentFile);
         }
 
         private static String toEnvironmentFile(String dropIn) {

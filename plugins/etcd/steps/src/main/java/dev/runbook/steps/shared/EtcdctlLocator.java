@@ -23,13 +23,14 @@ public final class EtcdctlLocator {
     }
 
     public static Optional<EtcdTool.EtcdBinary> find(HostFacts facts, MemberFacts member) {
-        return findOnPath(facts)
+        var binary = findOnPath(facts)
                 .or(() -> SnapshotRestoreBinary.find(facts, member)
                         .map(SnapshotRestoreBinary::tool)
-                        .flatMap(EtcdctlLocator::findEtcdctlInSameImage))
-                .or(() -> member.image()
-                        .filter(_ -> facts.tools().containsKey("ctr"))
-                        .map(image -> new EtcdTool.ContainerdImageBinary(BINARY, image)));
+                        .flatMap(EtcdctlLocator::findEtcdctlInSameImage));
+        if (binary.isPresent() || !facts.tools().containsKey("ctr")) {
+            return binary;
+        }
+        return member.image().map(image -> new EtcdTool.ContainerdImageBinary(BINARY, image));
     }
 
     /** Locates etcdctl in the image of the snapshot restore tool. Returns empty if that tool is a host binary. */

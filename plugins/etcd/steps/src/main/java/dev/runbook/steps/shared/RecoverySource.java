@@ -126,8 +126,7 @@ public sealed interface RecoverySource {
                                 .anyMatch(member -> member.data().path().equals(data.folder())),
                         Optional.empty()));
             case MemberDataOnDisk.DataCopy(var data, var modified, var retained, var _) ->
-                Stream.of(new Directory(
-                        host.host(), data, false, Optional.of(modified).filter(_ -> retained)));
+                Stream.of(new Directory(host.host(), data, false, retained ? Optional.of(modified) : Optional.empty()));
             case MemberDataOnDisk.UnrecoverableData _ -> Stream.empty();
         };
     }
@@ -174,13 +173,15 @@ public sealed interface RecoverySource {
                 Optional.empty(),
                 Optional.empty(),
                 directories.isEmpty() ? Optional.empty() : snapshots.sampleWrites(snapshot.path()));
-        return checkForAbandonedRun(cluster)
-                .filter(_ -> !isRunning)
-                .or(() -> checkIsNewest(
-                        new Snapshot(fingerprint, Optional.empty()),
-                        "the snapshot",
-                        directories,
-                        "to recover that data instead, run restore-lost-quorum without `snapshot`, and with "));
+        var abandonedRun = checkForAbandonedRun(cluster);
+        if (abandonedRun.isPresent() && !isRunning) {
+            return abandonedRun;
+        }
+        return checkIsNewest(
+                new Snapshot(fingerprint, Optional.empty()),
+                "the snapshot",
+                directories,
+                "to recover that data instead, run restore-lost-quorum without `snapshot`, and with ");
     }
 
     /** Returns the data on a host that a run has replaced before it was abandoned. */

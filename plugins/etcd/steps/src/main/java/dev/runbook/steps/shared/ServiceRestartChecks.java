@@ -59,13 +59,15 @@ public final class ServiceRestartChecks {
      * authorization rules are loaded.
      */
     public static void awaitApiServerInRollback(ControlPlaneContext context, ActionListBuilder actions) {
-        ApiServerAddress.of(context.facts()).stream()
-                .filter(_ -> hasActiveLease(context))
-                // A rollback executes actions in reverse order, so add the probes in the opposite order to the one in
-                // which they must run.
-                .flatMap(api -> api.createStartupProbes().reversed().stream())
-                .forEach(probe -> actions.waitForProbeDuringRollback(
-                        probe, context.computeTimeoutForDatabaseSize(READY_TIMEOUT)));
+        var api = ApiServerAddress.of(context.facts());
+        if (api.isEmpty() || !hasActiveLease(context)) {
+            return;
+        }
+        // A rollback executes actions in reverse order, so add the probes in the opposite order to the one in
+        // which they must run.
+        for (var probe : api.get().createStartupProbes().reversed()) {
+            actions.waitForProbeDuringRollback(probe, context.computeTimeoutForDatabaseSize(READY_TIMEOUT));
+        }
     }
 
     /**

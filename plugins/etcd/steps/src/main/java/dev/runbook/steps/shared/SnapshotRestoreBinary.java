@@ -49,14 +49,15 @@ public record SnapshotRestoreBinary(EtcdTool.EtcdBinary tool, EtcdVersion versio
     /** Finds an etcd binary with the server's minor version, first on the host and then in one of its images. */
     public static Optional<SnapshotRestoreBinary> find(
             HostFacts facts, Optional<String> image, String binary, EtcdVersion server) {
-        return findBinaryVersion(facts, binary)
+        var onHost = findBinaryVersion(facts, binary)
                 .filter(server::hasSameMinorVersion)
                 .flatMap(version -> Optional.ofNullable(facts.tools().get(binary))
                         .map(found ->
-                                new SnapshotRestoreBinary(new EtcdTool.HostBinary(binary, found.path()), version)))
-                .or(() -> image.filter(_ -> facts.tools().containsKey("ctr"))
-                        .map(found ->
-                                new SnapshotRestoreBinary(new EtcdTool.ContainerdImageBinary(binary, found), server)));
+                                new SnapshotRestoreBinary(new EtcdTool.HostBinary(binary, found.path()), version)));
+        if (onHost.isPresent() || !facts.tools().containsKey("ctr")) {
+            return onHost;
+        }
+        return image.map(found -> new SnapshotRestoreBinary(new EtcdTool.ContainerdImageBinary(binary, found), server));
     }
 
     public static Optional<EtcdVersion> findBinaryVersion(HostFacts facts, String binary) {

@@ -223,11 +223,14 @@ public final class SystemStepRule implements PlanRule {
 
     private static boolean overlapsDataOfRunningMember(String path, ControlPlaneContext context) {
         var removed = Path.of(path).normalize();
-        return context.facts().member().stream()
-                .filter(_ -> context.availability()
+        var member = context.facts().member();
+        if (member.isEmpty()
+                || !context.availability()
                         .getServiceState(context.host(), ControlPlaneService.ETCD)
-                        .mayBeServing())
-                .flatMap(member -> Stream.concat(Stream.of(member.data()), member.walDir().stream()))
+                        .mayBeServing()) {
+            return false;
+        }
+        return Stream.concat(Stream.of(member.get().data()), member.get().walDir().stream())
                 .map(data -> Path.of(data.path()))
                 .anyMatch(data -> data.startsWith(removed) || removed.startsWith(data));
     }

@@ -136,9 +136,11 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
     }
 
     private static Optional<WalCompatibilityCheck> findWalCompatibilityCheck(Parameters parameters, HostFacts host) {
+        if (parameters.purpose() != VersionChangeType.UPGRADE) {
+            return Optional.empty();
+        }
         return WalCompatibilityCheck.selectWalCompatibilityCheckForUpgrade(
-                        host, parameters.targetVersion().version())
-                .filter(_ -> parameters.purpose() == VersionChangeType.UPGRADE);
+                host, parameters.targetVersion().version());
     }
 
     @Override
@@ -421,8 +423,10 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
          * the run checks a new raft snapshot instead.
          */
         Optional<Problem> checkV2Data(ControlPlaneContext context) {
-            return snapshot.filter(_ -> findReasonForSnapshot(context).isEmpty())
-                    .flatMap(probe -> findProbeFailure(context, probe))
+            if (snapshot.isEmpty() || findReasonForSnapshot(context).isPresent()) {
+                return Optional.empty();
+            }
+            return findProbeFailure(context, snapshot.get())
                     .map(found -> Problem.onHost(context.host(), "v2-data", found, ""));
         }
 
@@ -549,7 +553,7 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
                     }
                     // If no file or unit setting defines the etcd flag, it comes from a variable such as $DAEMON_ARGS
                     // in ExecStart.
-                    yield unit.configFile()
+                    var inFile = unit.configFile()
                             .filter(file -> textContainsRegexMatch(
                                     file.text(), "(?m)^[^#\\n]*(?<![\\w-])" + Pattern.quote(flag) + "[\"']?\\s*:"))
                             .map(file -> flag + " in " + file.path())
@@ -558,11 +562,13 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
                                             file.text(), "(?m)^\\s*" + Pattern.quote(variable) + "\\s*="))
                                     .map(FileFacts::path)
                                     .findFirst()
-                                    .map(path -> variable + " in " + path))
-                            .or(() -> Optional.of(variable + " in " + unit.unit())
-                                    .filter(_ -> textContainsRegexMatch(
-                                            getUnitProperty(unit, "Environment"),
-                                            "\\b" + Pattern.quote(variable) + "=")));
+                                    .map(path -> variable + " in " + path));
+                    if (inFile.isEmpty()
+                            && textContainsRegexMatch(
+                                    getUnitProperty(unit, "Environment"), "\\b" + Pattern.quote(variable) + "=")) {
+                        yield Optional.of(variable + " in " + unit.unit());
+                    }
+                    yield inFile;
                 }
             };
         }

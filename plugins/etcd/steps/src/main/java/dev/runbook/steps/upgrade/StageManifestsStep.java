@@ -104,8 +104,10 @@ public final class StageManifestsStep extends ControlPlaneStep<StageManifestsSte
 
     private static Optional<String> findManifestBackupDirectory(Parameters parameters, HostFacts host) {
         var from = parameters.from();
+        if (from.equals(BACKUP) || from.equals(CURRENT)) {
+            return Optional.empty();
+        }
         return host.manifests()
-                .filter(_ -> !from.equals(BACKUP) && !from.equals(CURRENT))
                 .map(directory -> RunDirectories.getParentPath(directory.path())
                         + (from.equals(KUBEADM) ? "/tmp/kubeadm-backup-manifests-*" : "/runbook-" + from));
     }
@@ -173,10 +175,13 @@ public final class StageManifestsStep extends ControlPlaneStep<StageManifestsSte
                     "the manifests in " + own.source()
                             + " are identical to the current manifests, so they cannot be used to undo an upgrade");
         }
-        var signature = parameters
-                .backup()
-                .filter(_ -> parameters.from().equals(BACKUP))
-                .flatMap(backup -> RestoredFileValidator.checkSignature(context.files(), backup, parameters.allow()));
+        Optional<Problem> signature = Optional.empty();
+        if (parameters.from().equals(BACKUP)) {
+            signature = parameters
+                    .backup()
+                    .flatMap(backup ->
+                            RestoredFileValidator.checkSignature(context.files(), backup, parameters.allow()));
+        }
         if (signature.filter(Problem::isError).isPresent()) {
             return StepPlan.PlanningFailure.createFailure(signature.get());
         }

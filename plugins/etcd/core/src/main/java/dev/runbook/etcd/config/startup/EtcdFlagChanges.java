@@ -37,13 +37,13 @@ public record EtcdFlagChanges(Map<String, String> set, List<String> removed) {
             if (EtcdFlags.findUnsupportedReason(flag.getKey(), version).isEmpty()) {
                 continue;
             }
-            var gate = MutuallyExclusiveFlags.findFeatureGate(flag.getKey())
-                    .filter(_ -> EtcdFlags.findUnsupportedReason(MutuallyExclusiveFlags.FEATURE_GATES, version)
-                            .isEmpty());
+            var gate = MutuallyExclusiveFlags.findFeatureGate(flag.getKey());
             var name = Optional.of(MutuallyExclusiveFlags.toggleExperimentalPrefix(flag.getKey()))
                     .filter(next ->
                             EtcdFlags.findUnsupportedReason(next, version).isEmpty());
-            if (gate.isPresent()) {
+            if (gate.isPresent()
+                    && EtcdFlags.findUnsupportedReason(MutuallyExclusiveFlags.FEATURE_GATES, version)
+                            .isEmpty()) {
                 var gates = Optional.ofNullable(set.get(MutuallyExclusiveFlags.FEATURE_GATES))
                         .or(() -> Optional.ofNullable(flags.get(MutuallyExclusiveFlags.FEATURE_GATES)))
                         .filter(text -> !text.isEmpty());
