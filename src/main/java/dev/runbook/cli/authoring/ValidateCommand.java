@@ -124,13 +124,16 @@ public final class ValidateCommand implements Callable<Integer> {
 
     /** Describes the inputs that a run must provide. Validation does not depend on their values. */
     private static List<String> describeRequiredInputs(ValidationResult checked) {
-        return checked.missingInputs().stream()
-                .map(input -> input.formatExampleOption()
-                        + input.from()
-                                .filter(_ -> !input.mustBeProvided())
-                                .map(name -> " (if this input is omitted, the runbook " + name + " creates the file)")
-                                .orElse(""))
-                .toList();
+        var lines = new ArrayList<String>();
+        for (var input : checked.missingInputs()) {
+            var line = input.formatExampleOption();
+            if (input.from().isPresent() && !input.mustBeProvided()) {
+                line += " (if this input is omitted, the runbook "
+                        + input.from().get() + " creates the file)";
+            }
+            lines.add(line);
+        }
+        return lines;
     }
 
     private static void explainLintRule(Terminal terminal, String name) throws UsageException {

@@ -37,9 +37,8 @@ public record HistoryPrinter(
     /** Prints the newest {@code limit} groups, and the commands that undo the newest one or the probable accident. Returns that group. */
     public Optional<ChangeGroup> print(ChangeSummarizer summary, int limit, boolean marksAccident) {
         var all = summary.buildGroups();
-        var selected = summary.findProbableAccident(all)
-                .filter(_ -> marksAccident)
-                .or(() -> all.stream().findFirst());
+        Optional<ChangeGroup> accident = marksAccident ? summary.findProbableAccident(all) : Optional.empty();
+        var selected = accident.or(() -> all.stream().findFirst());
         var groups = Stream.concat(all.stream().limit(limit), selected.stream())
                 .distinct()
                 .toList();

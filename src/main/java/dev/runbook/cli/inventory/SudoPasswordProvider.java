@@ -76,11 +76,15 @@ public final class SudoPasswordProvider {
      * RUNBOOK_BECOME_PASSWORD_COMMAND is used only if RUNBOOK_BECOME_PASSWORD is not set.
      */
     private static Optional<PasswordCommand> findPasswordCommand(ConnectionOptions options) {
-        return options.becomePasswordCommand()
-                .map(command -> new PasswordCommand("--become-password-command", command, COMMAND_TIMEOUT))
-                .or(() -> Optional.ofNullable(System.getenv(COMMAND_VARIABLE))
-                        .filter(_ -> System.getenv(PASSWORD_VARIABLE) == null)
-                        .map(command -> new PasswordCommand(COMMAND_VARIABLE, command, COMMAND_TIMEOUT)));
+        var option = options.becomePasswordCommand();
+        if (option.isPresent()) {
+            return Optional.of(new PasswordCommand("--become-password-command", option.get(), COMMAND_TIMEOUT));
+        }
+        var command = System.getenv(COMMAND_VARIABLE);
+        if (command == null || System.getenv(PASSWORD_VARIABLE) != null) {
+            return Optional.empty();
+        }
+        return Optional.of(new PasswordCommand(COMMAND_VARIABLE, command, COMMAND_TIMEOUT));
     }
 
     /**

@@ -34,7 +34,10 @@ public final class ReportOptions {
     }
 
     public Optional<Path> htmlReportDirectory() {
-        return Optional.ofNullable(html).filter(_ -> htmlReportFile().isEmpty());
+        if (htmlReportFile().isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(html);
     }
 
     public Optional<Path> junitReportFile() {

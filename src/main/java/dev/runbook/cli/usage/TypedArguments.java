@@ -48,10 +48,10 @@ record TypedArguments(List<TypedOption> options, List<String> operands, List<Str
                 options.add(new TypedOption(name, option.longestName(), Optional.empty()));
             } else if (next.isPresent()) {
                 options.add(new TypedOption(name, option.longestName(), Optional.of(words.remove())));
+            } else if (attached.isEmpty() && option.arity().min() > 0) {
+                options.add(new TypedOption(name, option.longestName(), Optional.of(option.paramLabel())));
             } else {
-                var placeholder = Optional.of(option.paramLabel())
-                        .filter(_ -> option.arity().min() > 0);
-                options.add(new TypedOption(name, option.longestName(), attached.or(() -> placeholder)));
+                options.add(new TypedOption(name, option.longestName(), attached));
             }
         }
         return new TypedArguments(List.copyOf(options), List.copyOf(operands), List.copyOf(unknownOptions));

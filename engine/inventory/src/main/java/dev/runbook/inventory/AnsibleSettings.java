@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -131,14 +132,15 @@ public final class AnsibleSettings {
                 .filter(value -> !value.isEmpty())
                 .map(environment::resolvePath)
                 .map(path -> Files.isDirectory(path) ? path.resolve("ansible.cfg") : path);
+        var candidates = new ArrayList<Path>();
+        named.ifPresent(candidates::add);
         var workingDirectory = environment.workingDirectory();
-        return Stream.of(
-                        named,
-                        Optional.of(workingDirectory.resolve("ansible.cfg"))
-                                .filter(_ -> !isWorldWritable(workingDirectory)),
-                        Optional.of(environment.home().resolve(".ansible.cfg")),
-                        Optional.of(Path.of("/etc/ansible/ansible.cfg")))
-                .flatMap(Optional::stream);
+        if (!isWorldWritable(workingDirectory)) {
+            candidates.add(workingDirectory.resolve("ansible.cfg"));
+        }
+        candidates.add(environment.home().resolve(".ansible.cfg"));
+        candidates.add(Path.of("/etc/ansible/ansible.cfg"));
+        return candidates.stream();
     }
 
     private static boolean isWorldWritable(Path directory) {

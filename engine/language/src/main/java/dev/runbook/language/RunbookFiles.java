@@ -85,9 +85,11 @@ final class RunbookFiles {
     }
 
     private Optional<Path> findShippedRunbook(String name) {
+        if (!SHIPPED_NAME.matcher(name).matches()) {
+            return Optional.empty();
+        }
         return environment
                 .shippedRunbooks()
-                .filter(_ -> SHIPPED_NAME.matcher(name).matches())
                 .map(directory -> directory.resolve(name + EXTENSION))
                 .filter(Files::isRegularFile);
     }

@@ -127,10 +127,11 @@ record RunbookInputBinder(InvocationEnvironment environment, Consumer<Problem> p
     private static YamlValue parseList(String text, String origin) {
         if (text.strip().startsWith("[")) {
             var document = YamlDocument.parse(origin, text, YamlDialect.RUNBOOK);
+            if (document.root().isPresent() && document.problems().isEmpty()) {
+                return document.root().get();
+            }
             // A command-line value that is not a valid list remains a string, which the type check rejects later.
-            return document.root()
-                    .filter(_ -> document.problems().isEmpty())
-                    .orElse(YamlDocument.createStringScalar(origin, text));
+            return YamlDocument.createStringScalar(origin, text);
         }
         return new YamlValue.Sequence(
                 YamlDocument.createStringScalar(origin, text).position(),

@@ -41,10 +41,10 @@ public final class RunbookLoader {
 
     public RunbookLoadResult load(RunbookLoadRequest request) {
         var attempt = tryLoad(request);
-        return attempt.loaded()
-                .filter(ok -> attempt.problems().stream().noneMatch(Problem::isError))
-                .<RunbookLoadResult>map(ok -> ok)
-                .orElseGet(() -> new RunbookLoadResult.LoadFailure(attempt.problems(), attempt.loaded()));
+        if (attempt.loaded().isEmpty() || attempt.problems().stream().anyMatch(Problem::isError)) {
+            return new RunbookLoadResult.LoadFailure(attempt.problems(), attempt.loaded());
+        }
+        return attempt.loaded().get();
     }
 
     /** Expands a loaded runbook again with the results of its probes, on which conditions and loops may depend. */
@@ -111,8 +111,9 @@ public final class RunbookLoader {
         var problems = attempt.problems().stream()
                 .filter(problem -> !problem.code().equals(RunbookInputBinder.MISSING_INPUT_CODE))
                 .toList();
+        boolean hasErrors = problems.stream().anyMatch(Problem::isError);
         return new ValidationResult(
-                attempt.loaded().filter(ok -> problems.stream().noneMatch(Problem::isError)),
+                hasErrors ? Optional.empty() : attempt.loaded(),
                 attempt.loaded().map(RunbookLoader::findMissingInputs).orElse(List.of()),
                 problems);
     }
@@ -156,11 +157,12 @@ public final class RunbookLoader {
                                     + ", which this command cannot start",
                             "omit the input " + input.fromIf().orElseThrow()));
                 }
-                PrerequisiteRunbook.of(request, input)
-                        .filter(_ -> input.fromIf().isEmpty() || input.needsDerivedFile(values))
-                        .flatMap(source -> source.findProblem(
-                                runbook, toValidationResult(tryLoadWithoutPrerequisiteRunbooks(source.request()))))
-                        .ifPresent(problems::add);
+                if (input.fromIf().isEmpty() || input.needsDerivedFile(values)) {
+                    PrerequisiteRunbook.of(request, input)
+                            .flatMap(source -> source.findProblem(
+                                    runbook, toValidationResult(tryLoadWithoutPrerequisiteRunbooks(source.request()))))
+                            .ifPresent(problems::add);
+                }
             }
         });
         return new LoadOutcome(attempt.loaded(), problems);

@@ -65,10 +65,8 @@ record RunbookReader(
             RunbookFiles files,
             Function<DeclaredInputs, Map<String, Object>> values,
             Optional<ProbeResults> probeResults) {
-        var playbook = file.root()
-                .findMappingEntry(AnsibleContent.PLAYBOOK)
-                .filter(_ -> file.root().entries().size() == 1);
-        if (playbook.isPresent()) {
+        var playbook = file.root().findMappingEntry(AnsibleContent.PLAYBOOK);
+        if (playbook.isPresent() && file.root().entries().size() == 1) {
             var step = AnsibleContent.createStep(0, playbook.get(), Optional.empty(), StepSettings.DEFAULTS);
             var runbook = new Runbook(
                     file.name(),

@@ -321,8 +321,10 @@ final class StepExpander {
         var keys = new YamlMappingReader(mapping, "a step", Optional.of(resolver), problems);
         var settings =
                 new StepParser(catalog, binder, resolver, problems).readSettings(keys, context.settings(), nextIndex);
+        if (inventory.hosts().isEmpty()) {
+            return Optional.empty();
+        }
         return settings.hosts()
-                .filter(_ -> !inventory.hosts().isEmpty())
                 .map(pattern -> pattern.selectHostsWithinLimit(inventory, limit).stream()
                         .filter(host -> !isSkippedByWhenCondition(settings, resolver.createScope(host)))
                         .toList());
@@ -405,8 +407,10 @@ final class StepExpander {
      * attempt.
      */
     private Map<String, Declaration> declareResultVariableForRetryCondition(Mapping step) {
+        if (step.findMappingEntry("until").isEmpty()) {
+            return Map.of();
+        }
         return step.keys().stream()
-                .filter(_ -> step.findMappingEntry("until").isPresent())
                 .flatMap(key -> catalog.find(key).stream())
                 .limit(1)
                 .flatMap(type -> type.outputs().stream())

@@ -144,8 +144,11 @@ record UntypedValueParser(int step, Consumer<Problem> problems) {
     Optional<Template> parseTemplate(Scalar scalar, ExpressionTemplateParser templates) {
         var template = templates.parseTemplate(scalar, step);
         var secret = template.flatMap(Template::findSecretUse);
-        secret.map(ExpressionErrors::createSecretMisuseProblem).ifPresent(problems);
-        return template.filter(_ -> secret.isEmpty());
+        if (secret.isPresent()) {
+            problems.accept(ExpressionErrors.createSecretMisuseProblem(secret.get()));
+            return Optional.empty();
+        }
+        return template;
     }
 
     private Optional<Object> readLiteral(Scalar scalar) {

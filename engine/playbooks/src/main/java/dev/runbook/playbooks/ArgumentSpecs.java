@@ -52,7 +52,7 @@ record ArgumentSpecs(TaskScope scope) {
                     .flatMap(ModuleArguments::parseBoolean)
                     .orElse(false);
             if (value == null || value instanceof JinjaValue.Undefined) {
-                return Stream.of(option.name() + " is required").filter(_ -> isRequired);
+                return isRequired ? Stream.of(option.name() + " is required") : Stream.empty();
             }
             if (value == JinjaValue.None.NONE
                     && !isRequired

@@ -184,9 +184,11 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         }
         launcher = switchUser(launcher);
         argv = prepend(launcher, argv);
-        var directory = Optional.of(requireExpanded(arguments.takeText("chdir", "")))
-                .filter(text -> !text.isEmpty())
-                .or(() -> Optional.of(scope.play.directory.toString()).filter(_ -> new TaskUser(scope).isLocal()));
+        var directory =
+                Optional.of(requireExpanded(arguments.takeText("chdir", ""))).filter(text -> !text.isEmpty());
+        if (directory.isEmpty() && new TaskUser(scope).isLocal()) {
+            directory = Optional.of(scope.play.directory.toString());
+        }
         if (directory.orElse("").startsWith("~")) {
             throw Refusals.unsupported("~ in `chdir`", "write out the path");
         }
@@ -217,10 +219,12 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             fields.put(stream, RESULT + "." + stream);
             fields.put(stream + "_lines", RESULT + "." + stream + ".splitlines()");
         }
-        var skipCheck = Optional.of((creates + " " + removes).strip())
-                .filter(_ -> !(creates + removes).isEmpty())
-                .map(paths ->
-                        createReadAction("check whether " + paths + " exists", directory, "creates", creates, removes));
+        Optional<RunCommandAction> skipCheck = Optional.empty();
+        if (!creates.isEmpty() || !removes.isEmpty()) {
+            var paths = (creates + " " + removes).strip();
+            skipCheck = Optional.of(
+                    createReadAction("check whether " + paths + " exists", directory, "creates", creates, removes));
+        }
         return new Outcome.Command(action, Outcome.Preview.declaredBy(scope), true, fields, Map.of(), skipCheck);
     }
 

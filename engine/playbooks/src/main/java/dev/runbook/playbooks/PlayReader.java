@@ -193,13 +193,15 @@ record PlayReader(Expansion expansion, Play play) {
                 listValues(entry, "when"),
                 listValues(entry, "tags"));
         var dependencies = new ArrayList<Role>();
+        var roleName = name.replaceAll(".*/(?=[^/])|/+$", "");
+        var collection = parent.findRole().flatMap(Role::findCollection);
+        if (collection.isPresent()
+                && name.matches("\\w+")
+                && directory.toString().contains("/ansible_collections/")) {
+            roleName = collection.get() + "." + name;
+        }
         var role = new Role(
-                parent.findRole()
-                        .flatMap(Role::findCollection)
-                        .filter(_ ->
-                                name.matches("\\w+") && directory.toString().contains("/ansible_collections/"))
-                        .map(collection -> collection + "." + name)
-                        .orElse(name.replaceAll(".*/(?=[^/])|/+$", "")),
+                roleName,
                 directory,
                 files.readVariables(parts.apply("defaults")),
                 files.readVariables(parts.apply("vars")),

@@ -314,12 +314,15 @@ final class PlayRun {
             switch (action) {
                 case "flush_handlers" -> flushing.put(host, condition);
                 case "end_host" -> host.exits.add(condition);
-                case "end_play" ->
-                    play.hosts.stream()
-                            .filter(_ -> host.name()
-                                    .equals(runs.keySet().iterator().next().name()))
-                            .flatMap(name -> expansion.inventory.findHost(name).stream())
-                            .forEach(other -> expansion.getState(other).exits.add(condition));
+                case "end_play" -> {
+                    var firstHost = runs.keySet().iterator().next();
+                    if (host.name().equals(firstHost.name())) {
+                        play.hosts.stream()
+                                .flatMap(name -> expansion.inventory.findHost(name).stream())
+                                .forEach(
+                                        other -> expansion.getState(other).exits.add(condition));
+                    }
+                }
                 case "setup" -> gatherFacts(task, host);
                 case "noop", "reset_connection", "clear_host_errors" -> {}
                 default -> throw Refusals.unsupported("`meta: " + action + "`", "use `when` to skip tasks or hosts");

@@ -94,8 +94,11 @@ record TaskEvaluator(TaskScope scope) {
             var current = switch (name) {
                 case "ansible_connection" -> Optional.of(user.isLocal() ? "local" : "ssh");
                 case "ansible_become_method" -> Optional.of("sudo");
-                default -> user.findHost().variableText(name).filter(_ -> !name.contains("pass"));
+                default -> user.findHost().variableText(name);
             };
+            if (name.contains("pass")) {
+                current = Optional.empty();
+            }
             if (CONNECTION_VARIABLE.matcher(name).matches()
                     && current.filter(text -> text.equals(Values.toText(scope.lookUp(name))))
                             .isEmpty()) {
@@ -282,16 +285,20 @@ record TaskEvaluator(TaskScope scope) {
         return scope.findKeyword("delegate_to")
                 .map(Values::toText)
                 .filter(name -> !name.equals(scope.state.name()) && !name.isEmpty())
-                .map(name -> scope.expansion
-                        .inventory
-                        .findHost(name)
-                        .or(() ->
-                                scope.expansion.inventory.findHost("localhost").filter(_ -> name.equals("127.0.0.1")))
+                .map(name -> findHostOrLocalhost(scope, name)
                         .filter(scope.expansion::checkConnection)
                         .orElseThrow(() -> Refusals.create(
                                 "unknown-host",
                                 "host " + name + " is not in the inventory",
                                 "add the host to the inventory")));
+    }
+
+    private static Optional<InventoryHost> findHostOrLocalhost(TaskScope scope, String name) {
+        var host = scope.expansion.inventory.findHost(name);
+        if (host.isEmpty() && name.equals("127.0.0.1")) {
+            return scope.expansion.inventory.findHost("localhost");
+        }
+        return host;
     }
 
     static Optional<Duration> findTimeout(TaskScope scope) {

@@ -118,7 +118,9 @@ final class TaskRun {
         for (var locals : iterations) {
             // As in Ansible, the registered variable holds the result of the previous item.
             var visible = new HashMap<>(locals);
-            register.filter(_ -> !items.isEmpty()).ifPresent(variable -> visible.put(variable, items.getLast()));
+            if (register.isPresent() && !items.isEmpty()) {
+                visible.put(register.get(), items.getLast());
+            }
             var result = new LinkedHashMap<>(runItem(condition, visible));
             result.putAll(locals);
             items.add(result);
@@ -520,9 +522,13 @@ final class TaskRun {
     }
 
     private static Optional<Condition> toCondition(Object flag) {
-        return flag instanceof JinjaValue.Deferred deferred
-                ? Optional.of(Condition.of(deferred.expression()))
-                : Optional.of(Condition.ALWAYS).filter(_ -> flag.equals(true));
+        if (flag instanceof JinjaValue.Deferred deferred) {
+            return Optional.of(Condition.of(deferred.expression()));
+        }
+        if (flag.equals(true)) {
+            return Optional.of(Condition.ALWAYS);
+        }
+        return Optional.empty();
     }
 
     private String describeTask() {

@@ -123,7 +123,7 @@ public record DecryptedFileCleaner(RunStore store, Clock clock) {
             if (!Files.exists(target)) {
                 Files.deleteIfExists(path);
             }
-            return Optional.of(target).filter(_ -> removed);
+            return removed ? Optional.of(target) : Optional.empty();
         }
         var run = parseRunId(path);
         if (run.isEmpty()) {

@@ -80,11 +80,11 @@ final class PlanPreparer {
             case RunbookLoadResult.LoadFailure failed -> {
                 var source = PrerequisiteRunbook.findRunbookThatCreatesMissingInput(request, failed);
                 // A file from which another file is derived is checked by the runbook that reads it.
-                var inputFileProblems = failed.partialResult()
-                        .filter(_ ->
-                                source.flatMap(first -> first.input().fromIf()).isEmpty())
-                        .map(this::checkInputFiles)
-                        .orElse(List.of());
+                List<Problem> inputFileProblems = List.of();
+                if (failed.partialResult().isPresent()
+                        && source.flatMap(first -> first.input().fromIf()).isEmpty()) {
+                    inputFileProblems = checkInputFiles(failed.partialResult().get());
+                }
                 if (inputFileProblems.isEmpty() && source.isPresent()) {
                     yield handleMissingInput(source.get(), failed, run);
                 }

@@ -164,22 +164,21 @@ public record RunStore(Path directory) {
      * empty string if the start record is unreadable.
      */
     public String buildCorruptJournalHint(String run) {
-        return readEventsBeforeCorruption(run).stream()
+        var start = readEventsBeforeCorruption(run).stream()
                 .filter(RunEvent.RunBegan.class::isInstance)
                 .map(RunEvent.RunBegan.class::cast)
-                .findFirst()
-                .filter(_ -> !RunIdentityGenerator.isSimulatedRunId(run))
-                .map(began -> "to recover from the journals on the hosts, run "
-                        + SuggestedCommand.of(
-                                        "resume",
-                                        run,
-                                        "--from-node",
-                                        began.hosts().getFirst())
-                                .withInventories(began.call().inventories())
-                                .inBackticks()
-                        + " (or `runbook rollback` with the same arguments). --from-node accepts any of "
-                        + String.join(", ", began.hosts()))
-                .orElse("");
+                .findFirst();
+        if (start.isEmpty() || RunIdentityGenerator.isSimulatedRunId(run)) {
+            return "";
+        }
+        var began = start.get();
+        return "to recover from the journals on the hosts, run "
+                + SuggestedCommand.of(
+                                "resume", run, "--from-node", began.hosts().getFirst())
+                        .withInventories(began.call().inventories())
+                        .inBackticks()
+                + " (or `runbook rollback` with the same arguments). --from-node accepts any of "
+                + String.join(", ", began.hosts());
     }
 
     /** Returns the file that records the place of a finished run in its series. See {@link RunRetention}. */

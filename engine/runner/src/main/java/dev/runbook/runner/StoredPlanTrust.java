@@ -78,9 +78,11 @@ final class StoredPlanTrust {
         var unconfirmedHosts =
                 NodeSet.runInParallel(fleet.nodes().keySet(), host -> findWhyHostCannotVouch(fleet, host));
         var lines = new ArrayList<String>();
-        unconfirmedHosts.forEach(
-                (host, where) -> where.filter(_ -> fleet.node(host).hasPersistentLockAndJournal())
-                        .ifPresent(place -> lines.add("before the first step, " + place + ": acquire the host lock")));
+        unconfirmedHosts.forEach((host, where) -> {
+            if (where.isPresent() && fleet.node(host).hasPersistentLockAndJournal()) {
+                lines.add("before the first step, " + where.get() + ": acquire the host lock");
+            }
+        });
         for (var step : plan.steps()) {
             step.actions().forEach((host, actions) -> {
                 var where = unconfirmedHosts.getOrDefault(

@@ -285,10 +285,8 @@ final class SimulatedPathActions {
 
     private ActionResult write(PathAction action, String content, String sha256) {
         var fileName = action.findFileName();
-        var named = action.path()
-                + fileName.filter(_ -> tree.isDirectory(action.path()))
-                        .map(name -> "/" + name)
-                        .orElse("");
+        boolean isInDirectory = fileName.isPresent() && tree.isDirectory(action.path());
+        var named = isInDirectory ? action.path() + "/" + fileName.get() : action.path();
         if (action.options().keepsExisting()
                 && tree.exists(named)
                 && (fileName.isPresent() || !tree.isDirectory(named))) {
@@ -422,13 +420,11 @@ final class SimulatedPathActions {
         if (!tree.isDirectory(getParentPath(path))) {
             return refuseUnlessCommandMayHaveHelped(action, "directory " + getParentPath(path) + " does not exist");
         }
-        action.options()
-                .findRetainedPath()
-                .filter(_ -> tree.findEntryAt(path).isPresent())
-                .ifPresent(second -> {
-                    tree.putHardLink(second, tree.findEntryAt(path).orElseThrow());
-                    secondNames.put(toRetainedPath(), second);
-                });
+        var second = action.options().findRetainedPath();
+        if (second.isPresent() && tree.findEntryAt(path).isPresent()) {
+            tree.putHardLink(second.get(), tree.findEntryAt(path).orElseThrow());
+            secondNames.put(toRetainedPath(), second.get());
+        }
         retain(path);
         tree.putWithDefaultAttributes(path, content);
         return createSuccessResult();

@@ -57,10 +57,13 @@ public final class BlockInFileStep extends FileStepType<BlockInFileStep.Paramete
         public Parameters {
             PathSteps.checkEditParameters(path, insertafter, insertbefore, validate);
             var attributes = RequestedFileAttributes.parse(mode, owner, group);
-            block.filter(_ -> state == State.PRESENT)
-                    .ifPresent(text -> PathSteps.requirePrivateModeForSecrets(text, attributes));
+            var text = SecretText.of("");
+            if (block.isPresent() && state == State.PRESENT) {
+                text = block.get();
+                PathSteps.requirePrivateModeForSecrets(text, attributes);
+            }
             new BlockEdit(
-                            block.filter(_ -> state == State.PRESENT).orElse(SecretText.of("")),
+                            text,
                             marker.replace(MARK, markerBegin),
                             marker.replace(MARK, markerEnd),
                             insertafter,
@@ -73,7 +76,7 @@ public final class BlockInFileStep extends FileStepType<BlockInFileStep.Paramete
         PathAction toChange() {
             boolean isPresent = state == State.PRESENT;
             var edit = new BlockEdit(
-                    block.filter(_ -> isPresent).orElse(SecretText.of("")),
+                    isPresent && block.isPresent() ? block.get() : SecretText.of(""),
                     marker.replace(MARK, markerBegin),
                     marker.replace(MARK, markerEnd),
                     insertafter,

@@ -116,11 +116,17 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
         }
 
         Optional<Path> localSource() {
-            return src.filter(_ -> !remoteSrc).map(SourcePath::local);
+            if (remoteSrc) {
+                return Optional.empty();
+            }
+            return src.map(SourcePath::local);
         }
 
         Optional<String> hostSource() {
-            return src.filter(_ -> remoteSrc).map(source -> PathResolution.tidy(source.text()));
+            if (!remoteSrc) {
+                return Optional.empty();
+            }
+            return src.map(source -> PathResolution.tidy(source.text()));
         }
 
         /** Returns the name that the source gets in a directory, or empty if only its contents are copied. */

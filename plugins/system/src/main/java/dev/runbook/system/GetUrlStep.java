@@ -224,10 +224,11 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
             return Optional.empty();
         }
         var command = new ArrayList<String>();
-        new TreeMap<>(parameters.environment())
-                .forEach((name, value) -> value.findPlainText()
-                        .filter(_ -> name.matches("(?i)(https?|ftp|all|no)_proxy"))
-                        .ifPresent(text -> command.add(name + "=" + text)));
+        new TreeMap<>(parameters.environment()).forEach((name, value) -> {
+            if (name.matches("(?i)(https?|ftp|all|no)_proxy")) {
+                value.findPlainText().ifPresent(text -> command.add(name + "=" + text));
+            }
+        });
         command.add("curl");
         command.addAll(listCurlOptions(parameters));
         command.add(url);

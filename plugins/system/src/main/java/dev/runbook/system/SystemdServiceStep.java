@@ -101,7 +101,7 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
         // If the unit files may differ from what systemd reported, the host decides.
         boolean isCurrent = !parameters.daemonReload() && !mayHaveChangedFiles(context);
         var unit = inspected.map(InspectedUnit::id).orElse(name);
-        var known = inspected.filter(_ -> isCurrent);
+        Optional<InspectedUnit> known = isCurrent ? inspected : Optional.empty();
         var checkedState = parameters
                 .state()
                 .orElse(parameters.enabled().orElse(false) ? DesiredState.STARTED : DesiredState.STOPPED);

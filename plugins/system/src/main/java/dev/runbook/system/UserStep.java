@@ -102,7 +102,10 @@ public final class UserStep extends SystemChangeStep<UserStep.Parameters> {
 
     @Override
     Optional<SecretText> findPassword(Parameters parameters) {
-        return parameters.password().filter(_ -> parameters.state() == Presence.PRESENT);
+        if (parameters.state() != Presence.PRESENT) {
+            return Optional.empty();
+        }
+        return parameters.password();
     }
 
     @Override

@@ -219,15 +219,14 @@ final class PlaybookGenerator {
 
     /** Defines each variable with a probability of 1 in {@code odds}. Some definitions read the first variable. */
     private List<String> define(String place, int odds) {
-        return IntStream.range(0, 5)
-                .filter(_ -> isOneIn(odds))
-                .mapToObj(index -> "%sv%d: \"%s%s\""
-                        .formatted(
-                                prefix,
-                                index,
-                                place,
-                                index > 0 && isOneIn(5) ? "+{{ " + prefix + "v0 | default(0) }}" : ""))
-                .toList();
+        var definitions = new ArrayList<String>();
+        for (int index = 0; index < 5; index++) {
+            if (isOneIn(odds)) {
+                var reference = index > 0 && isOneIn(5) ? "+{{ " + prefix + "v0 | default(0) }}" : "";
+                definitions.add("%sv%d: \"%s%s\"".formatted(prefix, index, place, reference));
+            }
+        }
+        return definitions;
     }
 
     private String addFile(String content) {

@@ -248,7 +248,7 @@ final class NeighbourCheck implements RunListener {
             neighbours.chooseMove(oracle.current(), preferred).ifPresent(move -> {
                 // The kernel decides what the account may do.
                 boolean succeeded = host.tryAs(move.account(), move.script()).status() == 0;
-                if (oracle.observeMove(host.readFiles(), move.edit().filter(_ -> succeeded))) {
+                if (oracle.observeMove(host.readFiles(), succeeded ? move.edit() : Optional.empty())) {
                     hasMovedAfterChange |= !changedPaths.stream().allMatch(HostFiles::belongsToRun);
                     log(move.account() + "$", move.script() + (succeeded ? "" : " # failed in part"));
                 }

@@ -107,7 +107,11 @@ final class NeighbourScenarioGenerator {
     private void addPrivateTree(String top, String mode) {
         add(Kind.DIRECTORY, top, "", mode, 0);
         DIRECTORIES.forEach(name -> add(Kind.DIRECTORY, top + name, "", mode, 0));
-        FILES.stream().filter(_ -> chance(85)).forEach(name -> addSecret(top + name));
+        for (var name : FILES) {
+            if (chance(85)) {
+                addSecret(top + name);
+            }
+        }
     }
 
     private void addSecret(String path) {
@@ -122,7 +126,9 @@ final class NeighbourScenarioGenerator {
     private Step generateFileStep(String top) {
         var directory = pickExisting(top, DIRECTORIES).orElse(top);
         var existing = pickExisting(top, FILES);
-        var file = existing.filter(_ -> chance(75)).orElse(directory + pick("/a", "/b"));
+        boolean usesExisting = existing.isPresent() && chance(75);
+        var otherFile = directory + pick("/a", "/b");
+        var file = usesExisting ? existing.get() : otherFile;
         int choice = random.nextInt(100);
         if (choice < 20) {
             return addAttributes(Step.of("copy", "dest", write(file)).with("content", "copied " + choice + "\n"));

@@ -118,7 +118,7 @@ class RevertSequencesTest {
                     .toList();
             neighbours.chooseMove(oracle.current(), preferred).ifPresent(move -> {
                 boolean succeeded = host.tryAs(move.account(), move.script()).status() == 0;
-                var _ = oracle.observeMove(host.readFiles(), move.edit().filter(_ -> succeeded));
+                var _ = oracle.observeMove(host.readFiles(), succeeded ? move.edit() : Optional.empty());
                 sequence.log.add(move.account() + "$ " + move.script());
             });
         }

@@ -83,8 +83,10 @@ final class ScenarioCheck {
                 violations.put(Property.ROLLS_BACK, "the run ended with " + result);
             }
             compareWithSimulator(result, after);
-            var refusal = Optional.of(result.toString())
-                    .filter(_ -> observations.contains(Observation.REFUSED_ALTHOUGH_ANSIBLE_SUCCEEDED));
+            Optional<String> refusal = Optional.empty();
+            if (observations.contains(Observation.REFUSED_ALTHOUGH_ANSIBLE_SUCCEEDED)) {
+                refusal = Optional.of(result.toString());
+            }
             return new Report(scenario, observations, refusal, violations);
         }
     }
@@ -155,7 +157,7 @@ final class ScenarioCheck {
                 boolean isRolledBack = result.exitCode() == ExitCode.ROLLED_BACK.number()
                         || (result.exitCode() == ExitCode.DONE.number()
                                 && result.stdout().contains("All hosts were rolled back"));
-                wrongEnding = Optional.of(result.toString()).filter(_ -> !isRolledBack);
+                wrongEnding = isRolledBack ? Optional.empty() : Optional.of(result.toString());
             }
             var differences = new ArrayList<>(wrongEnding.stream().toList());
             differences.addAll(host.site().readTree().listDifferencesFrom(expected));

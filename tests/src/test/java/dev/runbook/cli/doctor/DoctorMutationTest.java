@@ -150,7 +150,8 @@ class DoctorMutationTest {
         var first = new MutationGenerator(hosts.getFirst()).generate(seed, index);
         mutations.put(hosts.getFirst(), first);
         var objects = ObjectMutation.listAll(other);
-        var object = Optional.of(objects.get(index / 2 % objects.size())).filter(_ -> index % 2 == 1);
+        Optional<ObjectMutation> object =
+                index % 2 == 1 ? Optional.of(objects.get(index / 2 % objects.size())) : Optional.empty();
         if (object.isEmpty()) {
             var generator = new MutationGenerator(other);
             mutations.put(
@@ -240,7 +241,10 @@ class DoctorMutationTest {
         if (observation.problem().isEmpty()) {
             return Optional.of(Score.NOT_BROKEN);
         }
-        return Optional.of(Score.WRONGLY_HEALTHY).filter(_ -> diagnosis.isHealthy());
+        if (diagnosis.isHealthy()) {
+            return Optional.of(Score.WRONGLY_HEALTHY);
+        }
+        return Optional.empty();
     }
 
     private static Score score(TestClusterNode host, Mutation mutation, Observation observation) {

@@ -67,7 +67,7 @@ record PathPredictor(PredictedHostState host, String path) {
 
     /** The step has resolved the path itself, so the parent directories need not have been inspected. */
     private Change predictPlannedWrite(PathAction action) {
-        var old = host.findPathState(path).filter(_ -> host.exists(path));
+        Optional<PathState> old = host.exists(path) ? host.findPathState(path) : Optional.empty();
         var after = action.options()
                 .findRetainedPath()
                 .map(retained -> host.withPath(retained, old.orElse(toFile(Optional.empty()))))
@@ -205,9 +205,14 @@ record PathPredictor(PredictedHostState host, String path) {
         if (found.state() instanceof PathState.Directory) {
             return new Refusal("wrong-file-type", path + " is a directory", "add the file name to `path`");
         }
-        var before = found.state() instanceof PathState.TextFile file
-                ? Optional.of(file.text())
-                : Optional.of("").filter(_ -> found.state() instanceof PathState.AbsentPath);
+        Optional<String> before;
+        if (found.state() instanceof PathState.TextFile file) {
+            before = Optional.of(file.text());
+        } else if (found.state() instanceof PathState.AbsentPath) {
+            before = Optional.of("");
+        } else {
+            before = Optional.empty();
+        }
         Optional<String> after;
         try {
             after = before.flatMap(content -> predictText(edit, content));
@@ -269,9 +274,8 @@ record PathPredictor(PredictedHostState host, String path) {
                     "cannot extract an archive into " + path + ", because there is no such directory",
                     "create the directory in an earlier step, such as `file: {path: " + path + ", state: directory}`");
         }
-        var problem = PathResolution.findReasonWhyNotFile(host, extract.source())
-                .filter(_ -> !PathAction.isStaged(extract.source()));
-        if (problem.isPresent()) {
+        var problem = PathResolution.findReasonWhyNotFile(host, extract.source());
+        if (problem.isPresent() && !PathAction.isStaged(extract.source())) {
             return new Refusal(
                     "no-such-path",
                     "cannot extract " + extract.source() + ", because " + problem.get(),

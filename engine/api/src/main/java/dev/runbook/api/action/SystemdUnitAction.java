@@ -202,13 +202,18 @@ public sealed interface SystemdUnitAction extends Action {
 
         /** Returns the units that the action leaves stopped. */
         public Stream<String> streamStoppedUnits() {
-            return Stream.concat(Stream.of(unit).filter(_ -> state == DesiredState.STOPPED), impact.stops().stream());
+            if (state == DesiredState.STOPPED) {
+                return Stream.concat(Stream.of(unit), impact.stops().stream());
+            }
+            return impact.stops().stream();
         }
 
         /** Returns the units that the action restarts. */
         public Stream<String> streamRestartedUnits() {
-            return Stream.concat(
-                    Stream.of(unit).filter(_ -> state == DesiredState.RESTARTED), impact.restarts().stream());
+            if (state == DesiredState.RESTARTED) {
+                return Stream.concat(Stream.of(unit), impact.restarts().stream());
+            }
+            return impact.restarts().stream();
         }
 
         @Override

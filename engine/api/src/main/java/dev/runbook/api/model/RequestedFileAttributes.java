@@ -51,8 +51,8 @@ public record RequestedFileAttributes(
                 mode.map(text -> text.replaceFirst("^0o?(?=[0-7]{4}$)|^0o", "")),
                 uid,
                 gid,
-                owner.filter(_ -> uid.isEmpty()),
-                group.filter(_ -> gid.isEmpty()));
+                uid.isEmpty() ? owner : Optional.empty(),
+                gid.isEmpty() ? group : Optional.empty());
         attributes.validate();
         return attributes;
     }

@@ -90,7 +90,10 @@ public final class JinjaTemplate {
 
     /** Returns the name, such as {@code a.b}, if the template consists of nothing but that name. */
     public Optional<String> findSoleName() {
-        return findSoleTerm().filter(_ -> trailingNewlines == 0).flatMap(JinjaTemplate::toDottedName);
+        if (trailingNewlines != 0) {
+            return Optional.empty();
+        }
+        return findSoleTerm().flatMap(JinjaTemplate::toDottedName);
     }
 
     private static Optional<String> toDottedName(Term term) {

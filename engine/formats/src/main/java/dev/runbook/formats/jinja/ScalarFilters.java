@@ -59,10 +59,11 @@ final class ScalarFilters {
                 (value, arguments) -> {
                     var ifTrue = arguments.take("true_val");
                     var ifFalse = arguments.take("false_val");
-                    return arguments
-                            .takeOptional("none_val")
-                            .filter(_ -> value == NONE)
-                            .orElse(isTrue(value) ? ifTrue : ifFalse);
+                    var ifNone = arguments.takeOptional("none_val");
+                    if (value == NONE && ifNone.isPresent()) {
+                        return ifNone.get();
+                    }
+                    return isTrue(value) ? ifTrue : ifFalse;
                 };
             case "bool" ->
                 (value, _) -> SecretValues.reveal(value) instanceof String text

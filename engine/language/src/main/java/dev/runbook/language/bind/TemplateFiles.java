@@ -22,12 +22,13 @@ record TemplateFiles(SourcePosition position, ExpressionTemplateParser parser, i
         return switch (TextFile.read(path, path.toString())) {
             case TextFile.FileContents(var name, var content) -> {
                 var text = YamlDocument.createStringScalar(name, content);
+                var former = ExpressionErrors.findFormerSyntax(text);
                 // A .j2 file has always been Jinja.
-                var former = ExpressionErrors.findFormerSyntax(text).filter(_ -> !name.endsWith(".j2"));
-                former.ifPresent(problems);
-                yield former.isPresent()
-                        ? Optional.empty()
-                        : parser.withProblems(problems).parseFile(text, step);
+                if (former.isPresent() && !name.endsWith(".j2")) {
+                    problems.accept(former.get());
+                    yield Optional.empty();
+                }
+                yield parser.withProblems(problems).parseFile(text, step);
             }
             case TextFile.UnreadableFile(var problem) -> {
                 problems.accept(Problem.at(

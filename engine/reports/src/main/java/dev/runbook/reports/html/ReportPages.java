@@ -25,13 +25,13 @@ public final class ReportPages {
             CliCommandResults findings, Optional<PlanReportPage.PlanPageContext> context) {
         var pages = new LinkedHashMap<String, String>();
         var runs = groupByRun(findings.events());
-        runs.forEach((run, events) -> pages.put(
-                buildFileName(findings, run),
-                RunReportPage.render(
-                        events,
-                        context.flatMap(PlanReportPage.PlanPageContext::forecast),
-                        findings.outcome()
-                                .filter(_ -> run.equals(runs.lastEntry().getKey())))));
+        var forecast = context.flatMap(PlanReportPage.PlanPageContext::forecast);
+        runs.forEach((run, events) -> {
+            boolean isLast = run.equals(runs.lastEntry().getKey());
+            pages.put(
+                    buildFileName(findings, run),
+                    RunReportPage.render(events, forecast, isLast ? findings.outcome() : Optional.empty()));
+        });
         if (pages.isEmpty()
                 && findings.simulation().isEmpty()
                 && findings.errors().isEmpty()) {

@@ -54,7 +54,12 @@ public final class RunReportPage {
                 : RunHistory.findFirst(events, RunEvent.RunPlanned.class)
                         .flatMap(event -> outage.flatMap(tracker -> tracker.estimate(event.plan())));
         var data = new RunReportData(
-                began, List.copyOf(events), history, downtime, predicted.filter(_ -> downtime.isPresent()), outcome);
+                began,
+                List.copyOf(events),
+                history,
+                downtime,
+                downtime.isPresent() ? predicted : Optional.empty(),
+                outcome);
         var verdict = ReportSummary.of(data);
         var view = new ViewModel(
                 data,

@@ -47,8 +47,10 @@ record StepView(
         var byHost = history.getActionRecordsByHost(step.index());
         var records = byHost.values().stream().flatMap(List::stream).toList();
         boolean reached = history.steps().stream().anyMatch(time -> time.step() == step.index());
-        var state = findFailedOrRolledBackState(records)
-                .or(() -> Optional.of(ActionState.DONE).filter(_ -> reached && (!records.isEmpty() || step.commits())));
+        var state = findFailedOrRolledBackState(records);
+        if (state.isEmpty() && reached && (!records.isEmpty() || step.commits())) {
+            state = Optional.of(ActionState.DONE);
+        }
         var summary = planOnly
                 ? formatActionCount(records)
                 : state.map(ActionState::label).orElse(reached ? "nothing to do" : "not reached");

@@ -96,10 +96,11 @@ final class TimelineChart {
         }
         var tooltip = "Locking the hosts and rechecking the plan: "
                 + TimeFormatter.format(Duration.between(data.startTime(), end));
-        var label = new Label("number tight", formatPercent(width / 2), "checks");
-        return Optional.of(new LabeledBar(
-                buildBar("before", data.startTime(), end, tooltip),
-                Optional.of(label).filter(_ -> width >= 2 * MIN_LABEL_WIDTH)));
+        Optional<Label> label = Optional.empty();
+        if (width >= 2 * MIN_LABEL_WIDTH) {
+            label = Optional.of(new Label("number tight", formatPercent(width / 2), "checks"));
+        }
+        return Optional.of(new LabeledBar(buildBar("before", data.startTime(), end, tooltip), label));
     }
 
     private LabeledBar buildStepBar(StepTimeInterval step) {
@@ -108,11 +109,13 @@ final class TimelineChart {
         var number = String.valueOf(step.step() + 1);
         var tooltip = (step.undo() ? "Rollback of step " : "Step ") + number + ", " + data.findStepName(step.step())
                 + ": " + TimeFormatter.format(step.duration());
-        var label = new Label(
-                width < MIN_LABEL_WIDTH ? "number tight" : "number", formatPercent(begin + width / 2), number);
-        return new LabeledBar(
-                buildBar(step.undo() ? "undo" : "step", step.from(), step.to(), tooltip),
-                Optional.of(label).filter(_ -> width >= MIN_LABEL_WIDTH_ON_WIDE_SCREEN));
+        var bar = buildBar(step.undo() ? "undo" : "step", step.from(), step.to(), tooltip);
+        if (width >= MIN_LABEL_WIDTH_ON_WIDE_SCREEN) {
+            var label = new Label(
+                    width < MIN_LABEL_WIDTH ? "number tight" : "number", formatPercent(begin + width / 2), number);
+            return new LabeledBar(bar, Optional.of(label));
+        }
+        return new LabeledBar(bar, Optional.empty());
     }
 
     private HostLane buildHostLane(String host, List<HostTimelineInterval> work) {

@@ -169,7 +169,7 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
     public synchronized void onActionStart(int step, String host, int index, Action action) {
         nonStepOperation = Optional.empty();
         var position = new ProgressMessage.ActionPosition(step, index, rollingBack);
-        var deadline = Optional.of(action.deadline()).filter(_ -> !action.changesOnlyPaths());
+        Optional<Duration> deadline = action.changesOnlyPaths() ? Optional.empty() : Optional.of(action.deadline());
         var now = new ActiveOperation(
                 Optional.of(host),
                 Optional.of(position),
@@ -237,11 +237,11 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
     }
 
     private String formatDowntime(Duration downtime) {
-        return outage.orElseThrow().service() + " downtime: " + Durations.describe(downtime)
-                + outageForecast
-                        .filter(_ -> !rollingBack)
-                        .map(forecast -> " (estimated: " + Durations.describe(forecast.length()) + ")")
-                        .orElse("");
+        var text = outage.orElseThrow().service() + " downtime: " + Durations.describe(downtime);
+        if (outageForecast.isEmpty() || rollingBack) {
+            return text;
+        }
+        return text + " (estimated: " + Durations.describe(outageForecast.get().length()) + ")";
     }
 
     /** Returns one status line for each host in the current step, and one for the downtime. */

@@ -55,7 +55,9 @@ public final class MarkdownSummary {
             appendSimulationResults(findings.simulation().get());
             return text.toString();
         }
-        findings.plan().filter(_ -> findings.outcome().isEmpty()).ifPresent(this::appendControllerLoss);
+        if (findings.outcome().isEmpty()) {
+            findings.plan().ifPresent(this::appendControllerLoss);
+        }
         appendSteps();
         findings.plan().ifPresent(this::appendActions);
         return text.toString();

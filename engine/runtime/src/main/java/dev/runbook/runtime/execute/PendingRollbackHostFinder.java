@@ -34,9 +34,9 @@ public final class PendingRollbackHostFinder {
                         .filter(host -> isPending.test(StepRollbackActions.of(step, host)))
                         .forEach(hosts::add));
         // In a retry, every host records the start of each step, so no host can be ahead of the others.
-        state.plan()
-                .filter(_ -> state.attempt() == 1)
-                .ifPresent(plan -> hosts.addAll(findHostsThatMayBeAhead(plan, state)));
+        if (state.attempt() == 1) {
+            state.plan().ifPresent(plan -> hosts.addAll(findHostsThatMayBeAhead(plan, state)));
+        }
         return hosts;
     }
 

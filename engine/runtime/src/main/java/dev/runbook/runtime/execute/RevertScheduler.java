@@ -88,12 +88,15 @@ public final class RevertScheduler {
                 .distinct()
                 .map(host -> new RevertScheduler(run, state, host))
                 .toList();
-        return hosts.stream()
-                .flatMap(RevertScheduler::streamUnsupportedSteps)
-                .findFirst()
-                .map(step -> step + " can be undone only while its run is unfinished")
-                .or(() -> Optional.of("it left no change that can be undone")
-                        .filter(_ -> hosts.stream().noneMatch(RevertScheduler::hasChanges)));
+        var unsupported =
+                hosts.stream().flatMap(RevertScheduler::streamUnsupportedSteps).findFirst();
+        if (unsupported.isPresent()) {
+            return Optional.of(unsupported.get() + " can be undone only while its run is unfinished");
+        }
+        if (hosts.stream().noneMatch(RevertScheduler::hasChanges)) {
+            return Optional.of("it left no change that can be undone");
+        }
+        return Optional.empty();
     }
 
     /** Describes the changes that have no undo. */

@@ -294,11 +294,14 @@ public final class RunExecutor {
      * and must continue.
      */
     private Optional<StopCause> findRebootRequiringRollback(NodeJournalReconciler nodeJournals) {
-        return log.state().phase() == RunState.RunPhase.COMMITTED
-                ? Optional.empty()
-                : nodeJournals
-                        .findRebootedHost(log.state())
-                        .filter(_ -> new RollbackPrecheck(fleet).canRollBack(log.state()));
+        if (log.state().phase() == RunState.RunPhase.COMMITTED) {
+            return Optional.empty();
+        }
+        var reboot = nodeJournals.findRebootedHost(log.state());
+        if (reboot.isPresent() && new RollbackPrecheck(fleet).canRollBack(log.state())) {
+            return reboot;
+        }
+        return Optional.empty();
     }
 
     /** Calls {@link #rollBack(StopCause, List)} without user decisions about actions with an unknown outcome. */

@@ -248,10 +248,11 @@ record StepRunner(
     private static ActionResult shortenOutput(PendingAction pending, ActionResult result) {
         boolean isPrivate =
                 pending.action().streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::hidesOutput);
-        return result instanceof ActionResult.SuccessResult(var took, var note, var output)
-                ? new ActionResult.SuccessResult(
-                        took, note, output.filter(_ -> !isPrivate).map(CommandResult::shorten))
-                : result;
+        if (result instanceof ActionResult.SuccessResult(var took, var note, var output)) {
+            return new ActionResult.SuccessResult(
+                    took, note, isPrivate ? Optional.empty() : output.map(CommandResult::shorten));
+        }
+        return result;
     }
 
     private static boolean isConnectionLost(List<ActionResult> actionResults) {

@@ -141,19 +141,32 @@ public final class PathFactCollector {
             if (isBelowInaccessibleDirectory(node, path)) {
                 continue;
             }
-            var state = isBelowNonDirectory(node, path)
-                    ? Optional.<PathState>of(new PathState.AbsentPath())
-                    : findPathState(node, path);
-            var info = findPathInfo(node, path).filter(_ -> !isBelowNonDirectory(node, path));
-            state.ifPresent(known -> inspected.add(new InspectedPath(
+            if (isBelowNonDirectory(node, path)) {
+                inspected.add(new InspectedPath(
+                        node.node().name(),
+                        path,
+                        new PathState.AbsentPath(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()));
+                continue;
+            }
+            var state = findPathState(node, path);
+            if (state.isEmpty()) {
+                continue;
+            }
+            var info = findPathInfo(node, path);
+            Optional<String> mountPoint = Optional.empty();
+            if (info.isPresent() && paths.named().contains(path)) {
+                mountPoint = info.get().mountPoint() ? Optional.of(path) : mounts.findMountPointBelow(path);
+            }
+            inspected.add(new InspectedPath(
                     node.node().name(),
                     path,
-                    known,
+                    state.get(),
                     info.flatMap(_ -> findReadOnlyReason(node, path)),
                     info.flatMap(found -> found.sharedInode().map(inode -> found.device() + ":" + inode)),
-                    info.filter(_ -> paths.named().contains(path))
-                            .flatMap(found ->
-                                    found.mountPoint() ? Optional.of(path) : mounts.findMountPointBelow(path)))));
+                    mountPoint));
         }
         return inspected;
     }

@@ -95,15 +95,17 @@ final class ReachablePathFinder {
         }
         var path = directory + "/" + name;
         found.all().add(path);
-        var throughLinks = Stream.concat(
-                        existingLinks.apply(path).stream(), plannedLinks.getOrDefault(path, Set.of()).stream())
-                .filter(_ -> position.links() < MAX_LINKS && (followsLastLink || !rest.isEmpty()))
+        var direct = new Position(path, rest, position.links());
+        var existingLink = existingLinks.apply(path);
+        if (position.links() >= MAX_LINKS || (!followsLastLink && rest.isEmpty())) {
+            return List.of(direct);
+        }
+        var throughLinks = Stream.concat(existingLink.stream(), plannedLinks.getOrDefault(path, Set.of()).stream())
                 .map(target -> new Position(
                         target.startsWith("/") ? "" : directory,
                         Stream.concat(PathResolution.splitNames(target).stream(), rest.stream())
                                 .toList(),
                         position.links() + 1));
-        return Stream.concat(Stream.of(new Position(path, rest, position.links())), throughLinks)
-                .toList();
+        return Stream.concat(Stream.of(direct), throughLinks).toList();
     }
 }

@@ -64,12 +64,19 @@ final class GuardPlanner {
                                 task.result(),
                                 new Result(
                                         new HandlerTrigger(planned.index(), host),
-                                        plan.actions().stream().noneMatch(HostPlan::notifiesHandlers)
-                                                ? Optional.of(false)
-                                                : Optional.of(true)
-                                                        .filter(_ -> plan.isCertainToChange(
-                                                                Objects.requireNonNull(before.get(host)))),
-                                        task.sample().filter(_ -> isUnchanged)))));
+                                        predictChange(plan, host, before),
+                                        isUnchanged ? task.sample() : Optional.empty()))));
+    }
+
+    /** Returns whether the plan changes the host, or empty if that is known only during the run. */
+    private static Optional<Boolean> predictChange(HostPlan plan, String host, Map<String, PredictedHostState> before) {
+        if (plan.actions().stream().noneMatch(HostPlan::notifiesHandlers)) {
+            return Optional.of(false);
+        }
+        if (plan.isCertainToChange(Objects.requireNonNull(before.get(host)))) {
+            return Optional.of(true);
+        }
+        return Optional.empty();
     }
 
     Decision decide(HostTask task) {

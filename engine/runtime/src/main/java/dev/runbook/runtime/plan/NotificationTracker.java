@@ -72,11 +72,13 @@ final class NotificationTracker {
     /** Adds the causes to the plan of a handler. If none of them is certain, the run decides whether the handler runs. */
     static HostPlan addCauses(HostPlan plan, List<Change> causes) {
         var certain = causes.stream().filter(Change::isCertain).toList();
-        var note = certain.isEmpty()
-                ? "runs only if " + describe(causes, " or ") + " changes something"
-                : "notified by " + describe(certain, " and ");
-        var triggers = Optional.of(causes.stream().map(Change::trigger).toList());
-        return plan.withNote(note).withCondition(triggers.filter(_ -> certain.isEmpty()), Optional.empty());
+        if (!certain.isEmpty()) {
+            return plan.withNote("notified by " + describe(certain, " and "))
+                    .withCondition(Optional.empty(), Optional.empty());
+        }
+        var triggers = causes.stream().map(Change::trigger).toList();
+        return plan.withNote("runs only if " + describe(causes, " or ") + " changes something")
+                .withCondition(Optional.of(triggers), Optional.empty());
     }
 
     private static String describe(List<Change> changes, String conjunction) {

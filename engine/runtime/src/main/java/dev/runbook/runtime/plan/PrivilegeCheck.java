@@ -134,13 +134,15 @@ record PrivilegeCheck(NodeIdentity user, List<InspectedPath> inspected, Predicte
 
     /** Returns the attributes that a path had before the run, unless an earlier step changes them. */
     private Optional<PathAttributes> findOriginalAttributes(String path) {
+        if (state.files().guessedAttributes().contains(path)) {
+            return Optional.empty();
+        }
         return inspected.stream()
                 .filter(found -> found.path().equals(path))
                 .flatMap(found -> found.state().findAttributes().stream())
                 .filter(original -> state.findPathState(path)
                         .flatMap(PathState::findAttributes)
                         .equals(Optional.of(original)))
-                .filter(_ -> !state.files().guessedAttributes().contains(path))
                 .findFirst();
     }
 }

@@ -33,12 +33,16 @@ record ScheduledStep(
         Optional<SerialOrigin> serial) {
 
     private ScheduledStep inBatch(int block, List<String> batch) {
+        Optional<String> delegatingHost = Optional.empty();
+        if (delegate.isPresent() && !step.runOnce()) {
+            delegatingHost = Optional.of(hosts.getFirst().name());
+        }
         var origin = new SerialOrigin(
                 block,
                 batch,
                 position,
                 step.name() + delegate.map(ScheduledStep::describeDelegation).orElse(""),
-                delegate.filter(_ -> !step.runOnce()).map(_ -> hosts.getFirst().name()));
+                delegatingHost);
         return new ScheduledStep(position, step, hosts, delegate, name, roles, Optional.of(origin));
     }
 
@@ -110,8 +114,8 @@ record ScheduledStep(
                 .filter(host -> allowedHosts.contains(host.name()))
                 .toList();
         // A checkpoint applies to the whole run, so it ignores a delegate_to that it inherits from its block.
-        var delegate = loaded.findDelegateHost(step)
-                .filter(_ -> !hosts.isEmpty() && !step.call().type().hasRole(StepExecutionRole.CHECKPOINT));
+        boolean canDelegate = !hosts.isEmpty() && !step.call().type().hasRole(StepExecutionRole.CHECKPOINT);
+        Optional<InventoryHost> delegate = canDelegate ? loaded.findDelegateHost(step) : Optional.empty();
         var roles = new HashSet<>(step.call().type().roles());
         roles.addAll(batchRoles);
         if (delegate.isPresent() || hosts.contains(InventoryHost.IMPLICIT_LOCALHOST)) {

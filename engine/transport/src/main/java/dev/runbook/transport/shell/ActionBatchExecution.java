@@ -276,8 +276,8 @@ final class ActionBatchExecution {
             if (read.status() != 0) {
                 return ActionResultParser.createFailedResult(read.describeFailure(), watch);
             }
-            var content = Optional.of(read.collectOutput())
-                    .filter(_ -> read.findMarker("missing").isEmpty());
+            boolean isMissing = read.findMarker("missing").isPresent();
+            Optional<byte[]> content = isMissing ? Optional.empty() : Optional.of(read.collectOutput());
             try {
                 script.append(BatchScriptRenderer.renderAction(
                         batch,

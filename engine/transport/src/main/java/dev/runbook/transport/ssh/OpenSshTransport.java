@@ -248,10 +248,11 @@ record OpenSshTransport(String node, Path socket, RemoteProcessChannel master, L
             if (host.keys().isEmpty() && settings.hasCustomKeys()) {
                 settings.defaultKeys().forEach(key -> commandLine.addAll(List.of("-i", key.toString())));
             }
-            settings.openSsh()
-                    .flatMap(SshSettings.OpenSshConfigLocation::file)
-                    .filter(_ -> !host.arguments().contains("-F"))
-                    .ifPresent(file -> commandLine.addAll(List.of("-F", file.toString())));
+            if (!host.arguments().contains("-F")) {
+                settings.openSsh()
+                        .flatMap(SshSettings.OpenSshConfigLocation::file)
+                        .ifPresent(file -> commandLine.addAll(List.of("-F", file.toString())));
+            }
             for (var arguments = host.arguments().iterator(); arguments.hasNext(); ) {
                 var argument = arguments.next();
                 if (RESERVED_OPTIONS.contains(argument) && arguments.hasNext()) {

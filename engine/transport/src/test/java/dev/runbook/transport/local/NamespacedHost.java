@@ -158,11 +158,11 @@ public final class NamespacedHost implements AutoCloseable {
 
     private HostTransport login() throws NodeUnreachableException {
         logins.incrementAndGet();
-        var first = hostProcess
-                .filter(_ -> !isPartitioned)
-                .flatMap(running -> running.toHandle().children().findFirst())
-                .orElseThrow(() -> new NodeUnreachableException("no route to " + name, "start it"));
-        var connection = new NamespaceTransport(first.pid(), new LocalTransport());
+        var first = hostProcess.flatMap(running -> running.toHandle().children().findFirst());
+        if (isPartitioned || first.isEmpty()) {
+            throw new NodeUnreachableException("no route to " + name, "start it");
+        }
+        var connection = new NamespaceTransport(first.get().pid(), new LocalTransport());
         connections.add(connection);
         return connection;
     }

@@ -11,6 +11,7 @@ import dev.runbook.api.model.OperationFailure;
 import dev.runbook.transport.shell.wire.ScriptResult;
 import dev.runbook.transport.shell.wire.Stopwatch;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,10 @@ public final class ActionResultParser {
         }
         var program = outcome.findMarker("program");
         var code = program.isPresent() ? OptionalInt.of(program.get().getIntArgument(0)) : OptionalInt.empty();
-        var command = program.filter(_ -> !hidesOutput(action)).map(mark -> describeCommand(action, mark.text()));
+        Optional<String> command = Optional.empty();
+        if (program.isPresent() && !hidesOutput(action)) {
+            command = Optional.of(describeCommand(action, program.get().text()));
+        }
         if (outcome.findMarker("fenced").isPresent()) {
             return new ActionResult.LockLostResult(OperationFailure.of(outcome.describeFailure()), elapsed);
         }

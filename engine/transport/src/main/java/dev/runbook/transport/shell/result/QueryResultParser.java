@@ -116,6 +116,7 @@ public final class QueryResultParser {
             default -> HostQueryResult.FileType.OTHER;
         };
         var mode = String.format("%04o", raw & 07777);
+        boolean hasHardLinks = kind == HostQueryResult.FileType.FILE && Long.parseLong(field[7]) > 1;
         return new HostQueryResult.PathInfo(
                 kind,
                 new PathAttributes(mode, Integer.parseInt(field[1]), Integer.parseInt(field[2])),
@@ -124,8 +125,7 @@ public final class QueryResultParser {
                 field[6].equals("yes"),
                 Long.parseLong(field[5]),
                 field[9].equals("?") ? Optional.empty() : Optional.of(field[9]),
-                Optional.of(field[8])
-                        .filter(_ -> kind == HostQueryResult.FileType.FILE && Long.parseLong(field[7]) > 1));
+                hasHardLinks ? Optional.of(field[8]) : Optional.empty());
     }
 
     private static HostQueryResult parseResolvedPath(String[] field) {
