@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Simulates path actions as {@code paths.sh} performs them. A simulated host has no
+ * Simulates path actions as {@code path-actions.sh} performs them. A simulated host has no
  * ACLs, extended attributes or timestamps.
  */
 final class SimulatedPathActions {

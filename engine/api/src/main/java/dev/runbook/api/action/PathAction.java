@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * <p>{@code FileStepType} gathers the facts for these actions, omits those that would change nothing, and shows diffs.
  *
  * <p>The host resolves the path, changes only what differs, and records what it found in the run's directory. {@link
- * FileAction.RestorePath} undoes the change from that record. The shell functions are in {@code paths.sh}. The results are
+ * FileAction.RestorePath} undoes the change from that record. The shell functions are in {@code path-actions.sh}. The results are
  * those of the Ansible modules {@code copy} and {@code file}.
  *
  * @param path an absolute path, which may contain symbolic links and {@code ..}. The static methods throw an

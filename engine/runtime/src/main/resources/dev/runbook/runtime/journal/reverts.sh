@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154,SC2034,SC2086 # variables are shared with the engine; records are split into fields
-# Takes back the changes that paths.sh has recorded in a finished run (RevertPathAction.java). The files of that run stay
+# Takes back the changes that path-actions.sh has recorded in a finished run (RevertPathAction.java). The files of that run stay
 # as they are. Each reverted change is an ordinary change of the new run, with a record of its own.
 
 # Reads a record of a finished run, and sets revert_original. Returns 1 if the action changed nothing.

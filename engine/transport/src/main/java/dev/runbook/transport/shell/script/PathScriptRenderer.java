@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Renders a path action as a call to the functions in {@code paths.sh}.
+ * Renders a path action as a call to the functions in {@code path-actions.sh}.
  *
  * @param record the name of the record from which the action is undone
  */

@@ -1,4 +1,4 @@
-# The options of the actions in paths.sh, and the actions that take their content from a file on the host.
+# The options of the actions in path-actions.sh, and the actions that take their content from a file on the host.
 
 # Prints the ID of a user or group, or nothing if the name is unknown. Only getent knows the accounts of a directory
 # service such as LDAP, but it is not on every host.

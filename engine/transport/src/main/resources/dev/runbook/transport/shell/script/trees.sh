@@ -1,4 +1,4 @@
-# The path actions that change a directory tree. Such an action is a group of the changes in paths.sh. The members of
+# The path actions that change a directory tree. Such an action is a group of the changes in path-actions.sh. The members of
 # group N have the numbers N-1, N-2 and so on, without gaps, and are undone in reverse order.
 
 rb_begin_group() { # record path

@@ -1,0 +1,224 @@
+# The actions that write, link and remove files, create directories and set attributes (PathAction.java). Each action
+# looks at the path, changes only what differs, and first writes a record of what it found (path-records.sh). The undo
+# action works from that record alone (path-undo.sh).
+
+rb_set_path_attributes() { # record path mode uid gid file|any|optional
+    rb_begin_path_change "$1"
+    [ -e "$2" ] || [ "$6" != optional ] || rb_exit_already_done
+    [ -e "$2" ] || rb_refuse "$2 does not exist"
+    if [ "$6" = file ] && [ -d "$2" ]; then rb_refuse "$2 is a directory"; fi
+    rb_change_target_in_place "$2" "$3" "$4" "$5" keep
+}
+
+rb_touch_path() { # record path mode uid gid
+    rb_begin_path_change "$1"
+    if [ -e "$2" ]; then
+        rb_change_target_in_place "$2" "$3" "$4" "$5" touch
+        return 0
+    fi
+    [ ! -L "$2" ] || rb_refuse "$2 is a symbolic link whose target does not exist"
+    rb_require_parent "$2"
+    rb_create_holding
+    rb_stage_new_file default "$3"
+    rb_apply_attributes_to_new_path "$rb_held/new" "$rb_staged_mode" "$4" "$5"
+    rb_install_staged_path public
+}
+
+# The content is the text itself, its base64 form, the name of an upload in the run's directory, or the path of a file.
+rb_write_file() { # record path mode uid gid name-in-directory public|secret|base64|upload|file content size sha256
+    rb_begin_path_change "$1"
+    rb_destination=$2
+    if [ -d "$2" ] && [ -n "$6" ]; then rb_destination=$2/$6; fi
+    if [ "$rb_if_exists" = keep ] && rb_exists "$rb_destination" && { [ -n "$6" ] || [ ! -d "$2" ]; }; then rb_exit_already_done; fi
+    if [ -d "$rb_destination" ] && { [ ! -L "$rb_destination" ] || [ -z "$6" ]; }; then
+        rb_refuse "$rb_destination is a directory"
+    fi
+    rb_enter_destination "$rb_destination"
+    rb_require_expected_version "${10}"
+    rb_replaces_file=
+    if [ -e "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
+        [ -f "$rb_leaf" ] || rb_refuse "$rb_path is not a regular file"
+        rb_replaces_file=yes
+        rb_open_entry || rb_refuse "cannot read $rb_path: permission denied"
+        rb_require_edited_version "$rb_pinned"
+        rb_read_attributes "$rb_pinned"
+        rb_seen_attributes="$rb_old_mode $rb_old_uid $rb_old_gid"
+        if [ "$rb_old_size" = "$9" ]; then
+            rb_compute_sha256 "$rb_pinned"
+            if [ "$rb_sum" = "${10}" ]; then
+                rb_change_in_place "$3" "$4" "$5" keep
+                return 0
+            fi
+        fi
+        rb_is_same_mount "$rb_pinned" . || rb_refuse "$rb_path is a mount point"
+    fi
+    rb_create_holding
+    if [ -n "$rb_replaces_file" ]; then
+        : >"$rb_held/new"
+    elif [ -L "$rb_leaf" ]; then
+        rb_stage_new_file default "$3"
+    else
+        rb_stage_new_file private "$3"
+    fi
+    if [ "$7" = upload ]; then
+        cat -- "$rb_run/$8" >"$rb_held/new"
+    elif [ "$7" = file ]; then
+        cat -- "$8" >"$rb_held/new"
+    elif [ "$7" = base64 ]; then
+        printf '%s' "$8" | base64 -d >"$rb_held/new"
+    else
+        # The shell's built-in printf reports a full disk as an I/O error.
+        printf '%s' "$8" >"$rb_held/new" || rb_fail "cannot write $rb_path. Is its file system full?"
+    fi
+    if [ -n "$rb_replaces_file" ]; then
+        # The attributes follow the content, because a write clears the capabilities.
+        # A file that the step takes away from another user must not keep an ACL by which that user can still read it.
+        rb_kept=all
+        if [ "${4:-$rb_old_uid}" != "$rb_old_uid" ] && ! rb_is_trusted_user "$rb_old_uid" && rb_has_acl_for_old_owner; then
+            rb_kept=ownership
+        fi
+        rb_copy_attributes from "$rb_held/new" "$rb_kept"
+        [ "$rb_kept" = all ] || rb_take_mode_without_acl
+        [ "$9" = 0 ] || [ -s "$rb_held/new" ] || rb_fail "cp --attributes-only truncates files on this host"
+        touch -c -- "$rb_held/new"
+        rb_compare_attributes "$rb_pinned" "$3" "$4" "$5"
+        rb_apply_attributes "$rb_held/new"
+    else
+        rb_apply_attributes_to_new_path "$rb_held/new" "$rb_staged_mode" "$4" "$5"
+    fi
+    [ -z "$rb_validator" ] || rb_validate_staged_file
+    # Others may have created or restricted the file while the content was copied or validated.
+    if [ -z "$rb_replaces_file" ]; then
+        [ "$rb_if_exists" != keep ] || [ ! -f "$rb_leaf" ] || rb_fail "another program has created $rb_path during the step"
+    elif [ -n "$rb_validator" ] && [ "$(rb_stat_entry '%a %u %g' "$rb_pinned")" != "$rb_seen_attributes" ]; then
+        rb_fail "another program has changed the owner or mode of $rb_path during the step"
+    fi
+    if [ "$7" = secret ]; then rb_install_staged_path secret; else rb_install_staged_path public; fi
+}
+
+# Succeeds if the ACL of the pinned file names its owner or one of that user's groups, or cannot be read.
+rb_has_acl_for_old_owner() {
+    rb_has_acl "$rb_pinned" || return 1
+    rb_text=$(getfacl -cnpE -- "$rb_pinned" 2>/dev/null) || return 0
+    case $rb_text in *"user:$rb_old_uid:"*) return 0 ;; esac
+    # id fails for a user ID without an account, which has no groups.
+    for rb_item in $(id -G "$rb_old_uid" 2>/dev/null); do
+        case $rb_text in *"group:$rb_item:"*) return 0 ;; esac
+    done
+    return 1
+}
+
+# The group bits of a file with an ACL are its mask, which the group must not inherit.
+rb_take_mode_without_acl() {
+    rb_old_mode=$(printf %o $((0$rb_old_mode & 0707)))
+    chmod -- "00$rb_old_mode" "$rb_held/new"
+    if [ -e /sys/fs/selinux/enforce ]; then chcon --reference="$rb_pinned" -- "$rb_held/new"; fi
+    rb_send_message note "The new $rb_path does not have the ACL that its previous owner, user ID $rb_old_uid, could set."
+}
+
+rb_ensure_link() { # record path target [replace [uid]]
+    rb_begin_path_change "$1"
+    rb_require_parent "$2"
+    if [ -L "$rb_leaf" ]; then
+        [ "$(readlink -n -- "$rb_leaf" && echo .)" != "$3." ] || rb_exit_already_done
+    elif [ -e "$rb_leaf" ] && { [ -z "${4:-}" ] || [ -d "$rb_leaf" ]; }; then
+        rb_refuse "$2 exists and is not a symbolic link"
+    fi
+    rb_create_holding
+    rb_require_removable_names
+    rb_staged=./${rb_staging_prefix##*/}.link
+    ln -s -T -- "$3" "$rb_staged"
+    rb_rename "$rb_staged" "$rb_held/new"
+    [ "$(readlink -n -- "$rb_held/new" && echo .)" = "$3." ] || rb_fail_because_replaced "the temporary link for $rb_path"
+    [ -z "${5:-}" ] || chown -h -- "+$5" "$rb_held/new"
+    rb_install_staged_path public
+}
+
+rb_ensure_directory() { # record path mode uid gid update|keep
+    rb_begin_path_change "$1"
+    if [ -d "$2" ]; then
+        if [ "$6" != update ] || [ -z "$3$4$5" ]; then rb_exit_already_done; fi
+        rb_change_target_in_place "$2" "$3" "$4" "$5" keep
+        return 0
+    fi
+    if [ ! -L "$2" ] || [ "$6" != update ]; then
+        rb_directory=$2
+        until rb_exists "$rb_directory"; do rb_find_parent "$rb_directory"; done
+        [ -d "$rb_directory" ] || rb_refuse "$rb_directory exists but is not a directory"
+    fi
+    rb_enter_target "$2" || [ ! -d "$rb_leaf" ] || rb_refuse_missing_parent
+    if rb_exists "$rb_leaf"; then rb_refuse "$rb_path exists but is not a directory"; fi
+    case $rb_unwalked/ in */../*) rb_refuse "directory $rb_path does not exist" ;; esac
+    rb_remaining=
+    while [ -n "$rb_unwalked" ]; do
+        case ${rb_unwalked##*/} in '' | .) ;; *) rb_remaining=/${rb_unwalked##*/}$rb_remaining ;; esac
+        rb_unwalked=${rb_unwalked%/*}
+    done
+    rb_require_removable_names
+    rb_write_path_record directories "$rb_path$rb_remaining"
+    rb_directory_mode=$3 rb_directory_uid=$4 rb_directory_gid=$5 rb_first_version=
+    set -- "$rb_parent/."
+    umask "$rb_umask"
+    while :; do
+        mkdir -- "$rb_leaf"
+        rb_with_pinned_entry rb_set_up_new_directory "$rb_directory_mode" "$rb_directory_uid" "$rb_directory_gid"
+        [ -n "$rb_first_version" ] || { rb_read_version "$rb_pinned" && rb_first_version=$rb_version; }
+        if [ -r "$rb_leaf" ]; then set -- "$@" "$rb_path/."; fi
+        [ -n "$rb_remaining" ] || break
+        rb_descend || rb_fail "cannot enter directory $rb_path"
+        rb_remaining=${rb_remaining#/}
+        rb_name=${rb_remaining%%/*}
+        rb_parent=$rb_path rb_path=$rb_path/$rb_name rb_leaf=./$rb_name
+        rb_remaining=${rb_remaining#"$rb_name"}
+    done
+    rb_finish_path_change "$rb_first_version" "$@"
+}
+
+rb_set_up_new_directory() { # mode uid gid
+    [ -n "$1$2$3" ] || return 0
+    if rb_is_link "$rb_pinned" || [ ! -d "$rb_pinned" ] || ! rb_is_empty "$rb_pinned"; then
+        rb_fail_because_replaced "$rb_path"
+    fi
+    rb_apply_attributes_to_new_path "$rb_pinned" "$@"
+}
+
+# Succeeds if a file system is mounted on or below a resolved path. A rename would take such a mount along.
+rb_contains_mount() { # path
+    [ ! -L "$1" ] || return 1
+    while read -r _ _ _ _ rb_item _; do
+        # The kernel writes special characters as three octal digits, and printf expects a leading zero.
+        case $rb_item in *\\*)
+            rb_text=
+            while [ "$rb_item" != "${rb_item#*\\}" ]; do
+                rb_text=$rb_text${rb_item%%\\*}\\0
+                rb_item=${rb_item#*\\}
+            done
+            rb_item=$(printf '%b' "$rb_text$rb_item")
+            ;;
+        esac
+        case $rb_item/ in "$1"/*) return 0 ;; esac
+    done </proc/self/mountinfo
+    return 1
+}
+
+rb_remove_path() { # record path
+    rb_begin_path_change "$1"
+    if ! rb_exists "$2"; then
+        # A path in a directory that cannot be searched only seems to be missing.
+        rb_find_existing_ancestor "$2"
+        [ ! -d "$rb_ancestor" ] || [ -x "$rb_ancestor" ] || rb_refuse "cannot enter directory $rb_ancestor: permission denied"
+        rb_exit_already_done
+    fi
+    rb_require_parent "$2"
+    if rb_contains_mount "$rb_path"; then rb_refuse "cannot remove $2, because a file system is mounted on $rb_item"; fi
+    case $(cd -P -- "$rb_run" && pwd)/ in "$rb_path"/*) rb_refuse "cannot remove $2, because it contains the directory of this run" ;; esac
+    rb_retain_removed_entry
+}
+
+rb_retain_removed_entry() {
+    rb_create_holding
+    rb_write_path_record removed - "$rb_held"
+    # mv may have to copy, because an overlay file system cannot rename a directory of its lower layer.
+    mv -T -- "$rb_leaf" "$rb_held/original"
+    rb_finish_path_change absent . "$rb_held"
+}

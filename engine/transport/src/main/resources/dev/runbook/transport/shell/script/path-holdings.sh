@@ -1,0 +1,119 @@
+# Creates, finds and deletes holding directories. A holding directory is private, is on the file system of the changed
+# path, and holds the staged file and the retained original of one change (path-records.sh).
+
+# Sets rb_holding to the holding directory of rb_record, which need not exist.
+rb_read_holding_record() {
+    rb_holding=$rb_record.files rb_holding_identity=
+    rb_read_whole_file "$rb_record.holding" || return 0
+    case $rb_text in /*//*//*)
+        rb_holding=${rb_text%%//*}
+        rb_text=${rb_text#*//}
+        rb_staging_prefix=${rb_text%%//*}
+        rb_holding_identity=${rb_text#*//}
+        ;;
+    esac
+}
+
+# Also sets rb_held to a name of that directory that no other user can replace.
+rb_find_holding() {
+    rb_read_holding_record
+    rb_held=$rb_holding
+    [ "$rb_holding" != "$rb_record.files" ] || return 0
+    # The name of a closed descriptor does not exist, even if another user creates the directory later.
+    exec 6<&-
+    rb_held=/proc/self/fd/6
+    if ! rb_exists "$rb_holding" || rb_open_holding; then return 0; fi
+    if [ -n "$rb_holding_identity" ] || [ -e "$rb_record" ]; then
+        rb_stop_undo "$rb_holding is not the directory that this run created. Move that directory back"
+    fi
+    # The action was interrupted before it could reject the directory.
+    rb_discard_unused_holding
+}
+
+# Whatever is not an empty directory was put there by another user, and stays.
+rb_discard_unused_holding() {
+    exec 6<&-
+    (rb_enter_recorded_parent "$rb_holding" && rmdir -- "$rb_leaf" 2>/dev/null) || :
+}
+
+# Other users may be able to write to the directory that contains the holding directory. The identity alone cannot decide,
+# because some file systems number their inodes again at every mount. A directory without an identity was never used.
+# Sets rb_identity, and returns 1 if the directory cannot be trusted.
+rb_open_holding() {
+    if [ -d "$rb_holding" ] && command exec 6<"$rb_holding/." && rb_is_open_at 6 "$rb_holding" &&
+        rb_access=$(stat -c '%i:%.9W %u %A' -- "$rb_held/."); then
+        rb_identity=${rb_access%% *}
+        if rb_is_private_access "${rb_access#* }"; then
+            if [ -n "$rb_holding_identity" ]; then rb_matches_identity "$rb_holding_identity"; else rb_is_empty "$rb_held"; fi && return 0
+        fi
+        if ! rb_is_shared_directory "$rb_held/.." && ! rb_is_shared_directory "$rb_held"; then return 0; fi
+    fi
+    return 1
+}
+
+rb_is_empty() { # readable-directory
+    set +f
+    set -- "$1"/* "$1"/.[!.]* "$1"/..?*
+    [ $# = 3 ] && ! rb_exists "$1" && ! rb_exists "$2" && ! rb_exists "$3"
+}
+
+# Creates a private holding directory that a rename can reach from the working directory. Only a rename keeps hard links
+# and every attribute, works on a full disk, and takes no time for a large tree. If the run's directory is on another
+# file system, the top of the path's own file system is used, which programs are least likely to read.
+rb_create_holding() {
+    rb_try_to_create_holding || return
+    [ -z "$rb_exposed_access" ] || rb_fail_without_private_directory "$rb_exposed_access"
+}
+
+# If the new directory is not private, removes it again and describes it in rb_exposed_access. Another user could replace
+# a staged file in such a directory with a link, and so redirect the writes of root.
+rb_try_to_create_holding() {
+    rb_exposed_access=
+    rb_staging_prefix=${rb_parent%/}/.runbook-$rb_run_id.$$.new
+    rb_top=$rb_parent
+    rb_directory=$rb_parent
+    set -- "$rb_parent"
+    while [ "$rb_directory" != / ]; do
+        rb_find_parent "$rb_directory"
+        set -- "$@" "$rb_directory"
+    done
+    # The subvolumes of Btrfs share a mount, but have different device numbers.
+    rb_devices=$(stat --printf '%d ' -- "$rb_run" "$@") || return
+    rb_run_device=${rb_devices%% *}
+    rb_devices=${rb_devices#* }
+    rb_device=${rb_devices%% *}
+    if [ "$rb_device" = "$rb_run_device" ] && rb_is_same_mount "$1" "$rb_run"; then
+        rb_holding=$rb_record.files
+    else
+        for rb_item; do
+            if [ "${rb_devices%% *}" != "$rb_device" ] || ! rb_is_same_mount "$1" "$rb_item"; then break; fi
+            if [ -w "$rb_item" ]; then rb_top=$rb_item; fi
+            rb_devices=${rb_devices#* }
+        done
+        # Another user must not be able to take the name first.
+        { read -r rb_name </proc/sys/kernel/random/uuid; } 2>/dev/null || rb_name=$$
+        rb_holding=${rb_top%/}/.runbook-$rb_run_id.${rb_name%%-*}.${rb_record##*/}
+    fi
+    printf '%s' "$rb_holding//$rb_staging_prefix//" >"$rb_record.holding" || return
+    if [ "$rb_holding" = "$rb_record.files" ]; then
+        rb_held=$rb_holding
+        mkdir -m 700 -- "$rb_holding"
+        return
+    fi
+    (rb_enter_physical_directory "$rb_top" || rb_fail_because_replaced "$rb_top"; mkdir -m 700 -- "./${rb_holding##*/}") || return
+    rb_held=/proc/self/fd/6 rb_holding_identity=
+    if rb_open_holding; then
+        printf '%s' "$rb_identity" >>"$rb_record.holding"
+        return
+    fi
+    rb_exposed_access=$(rb_describe_access "$rb_holding") || rb_fail_because_replaced "$rb_holding"
+    rb_discard_unused_holding
+    rm -- "$rb_record.holding"
+}
+
+# The directory is emptied through its descriptor, so that no other directory can take its place.
+rb_delete_holding() {
+    [ -d "$rb_held" ] || return 0
+    set +f
+    rm -rf --one-file-system -- "${rb_held:?}"/* && rmdir -- "$rb_holding"
+}

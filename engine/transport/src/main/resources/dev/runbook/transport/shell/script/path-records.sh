@@ -1,0 +1,108 @@
+# Reads, writes and deletes the record of a path change, which holds everything that the undo needs.
+#
+# The files of the change with the record name N (ActionId.java) in the run's directory are:
+#   path-N          the record: "MOUNT PARENT KIND DETAILS//PATH//EXTRA//", followed by "done VERSION" once the change is
+#                   complete. MOUNT is the length of the name of the mount point that the path was below, PARENT is the
+#                   identity and the owner of the parent directory, and VERSION is what the change left (entries.sh)
+#   path-N.files/   the holding directory, with the staged file "new" and the retained path "original"
+#   path-N.holding  the location and identity of the holding directory, while it is on another file system
+#   path-N.deleted  "intermediate" or "duplicate//PATH//", if the original was deleted because it held a secret
+# If a write has a work path, that path is EXTRA, and the original has the second name EXTRA.before.
+# A resolved path never contains two adjacent slashes, so "//" can separate names that contain any other bytes.
+
+# Sets rb_text to the content of a file, without starting a process.
+rb_read_whole_file() { # file
+    rb_text=
+    [ -f "$1" ] || return 1
+    while IFS= read -r rb_line; do
+        rb_text="$rb_text$rb_line
+"
+    done <"$1"
+    rb_text=$rb_text$rb_line
+}
+
+# Reads the record in rb_record. Fails if there is no complete record, in which case the path has not been changed.
+rb_read_path_record() {
+    rb_read_whole_file "$rb_record" || return 1
+    case $rb_text in *//*//*//*) ;; *) return 1 ;; esac
+    rb_recorded_mount=${rb_text%% *}
+    rb_text=${rb_text#* }
+    rb_recorded_parent=${rb_text%% *}
+    rb_text=${rb_text#* }
+    rb_details=${rb_text%%//*}
+    rb_text=${rb_text#*//}
+    rb_path=${rb_text%%//*}
+    rb_text=${rb_text#*//}
+    rb_extra=${rb_text%%//*}
+    rb_text=${rb_text#*//}
+    rb_progress=${rb_text%% *}
+    rb_left_version=${rb_text#* }
+}
+
+# Sets rb_mount_point to the mount that a change of rb_path acts on. Only attributes belong to a directory itself.
+rb_find_mount_point() { # details
+    case $1 in attributes*) rb_directory=$rb_path ;; *) rb_find_parent "$rb_path" ;; esac
+    while [ -L "$rb_directory" ] || [ ! -d "$rb_directory" ]; do rb_find_parent "$rb_directory"; done
+    rb_mount_point=$rb_directory
+    while [ "$rb_mount_point" != / ]; do
+        rb_find_parent "$rb_mount_point"
+        rb_is_same_mount "$rb_mount_point" "$rb_directory" || return 0
+        rb_mount_point=$rb_directory
+    done
+}
+
+# Succeeds if the path in the record still leads to the mount on which it was changed.
+rb_is_on_recorded_mount() {
+    rb_find_mount_point "$rb_details"
+    [ "${#rb_mount_point}" = "$rb_recorded_mount" ]
+}
+
+# Writes the record for rb_path, and syncs it together with the files that the undo action needs.
+rb_write_path_record() { # details extra file...
+    rb_find_mount_point "$1"
+    rb_recorded_parent=$(stat -c %i:%.9W:%u .)
+    printf '%s' "${#rb_mount_point} $rb_recorded_parent $1//$rb_path//$2//" >"$rb_record"
+    shift 2
+    if [ -f "$rb_record.holding" ]; then set -- "$@" "$rb_record.holding"; fi
+    sync "$rb_record" "$rb_run" "$@"
+}
+
+# Ends the action if an earlier attempt completed it, and undoes an earlier attempt that was interrupted. A completed
+# change is not reported as "already done", because a rollback would then skip it.
+rb_begin_path_change() { # record
+    rb_record=$rb_run/path-$1
+    if rb_read_path_record && [ "$rb_progress" = 'done' ]; then exit 0; fi
+    rb_undo_recorded_change
+}
+
+rb_finish_path_change() { # version path-to-sync...
+    rb_left_version=$1
+    shift
+    [ $# = 0 ] || sync "$@"
+    printf '%s' "done $rb_left_version" >>"$rb_record"
+}
+
+# A staged directory is empty. One that is not empty was given that name by another user.
+rb_delete_staged_paths() {
+    rb_enter_recorded_parent "$rb_staging_prefix" || return 0
+    set +f
+    for rb_item in "$rb_leaf".*; do
+        if [ -d "$rb_item" ] && [ ! -L "$rb_item" ]; then
+            rmdir --ignore-fail-on-non-empty -- "$rb_item"
+        elif rb_exists "$rb_item"; then
+            rm -f -- "$rb_item"
+        fi
+    done
+}
+
+rb_delete_record() {
+    [ -z "$rb_staging_prefix" ] || (rb_delete_staged_paths)
+    # The record goes first, because it would be misread without the holding directory.
+    if [ "$rb_held" = "$rb_holding" ]; then
+        rm -rf --one-file-system -- "$rb_record" "$rb_record.attributes" "$rb_holding" "$rb_record.holding"
+    else
+        rm -f -- "$rb_record" "$rb_record.attributes"
+        rb_delete_holding
+        rm -f -- "$rb_record.holding"
+    fi
+}

@@ -1,0 +1,173 @@
+# Handles retained originals once no rollback needs them: moves them to the run's directory, deletes those with secrets,
+# and deletes the holding directories of a run that is cleaned up.
+
+# Archives holding directories together, or else one by one. Adds those that remain in place to rb_left.
+rb_archive_what_fits() { # record...
+    if [ $# -gt 1 ] && rb_archive_holdings "$@"; then return 0; fi
+    for rb_record; do
+        rb_find_holding
+        [ "$rb_holding" = "$rb_record.files" ] || rb_archive_holdings "$rb_record" || rb_left="$rb_left, $rb_holding"
+    done
+}
+
+# Moves holding directories from other file systems to the run's directory.
+rb_archive_holdings() { # record...
+    rb_copy=$rb_run/paths.part
+    [ ! -e "$rb_copy" ] || rm -rf --one-file-system -- "$rb_copy" || return 1
+    rb_copy_holdings "$@" || {
+        rm -rf --one-file-system -- "$rb_copy"
+        return 1
+    }
+    rb_delete_holdings "$@" || return 1
+    for rb_record; do
+        shift
+        set -- "$@" "$rb_record.holding"
+    done
+    rm -rf -- "$@" "$rb_copy"
+}
+
+rb_delete_holdings() { # record...
+    for rb_record; do
+        rb_find_holding
+        rb_delete_holding || return 1
+    done
+}
+
+# Copies holding directories by way of the directory rb_copy. Fails if they are larger than 1 GiB or a quarter of the
+# free space, because a service may share the disk with the run's directory.
+rb_copy_holdings() { # record...
+    for rb_record; do
+        shift
+        rb_find_holding
+        if rb_exists "$rb_held/original" && [ ! -d "$rb_record.files" ]; then set -- "$@" "$rb_holding"; fi
+    done
+    if [ $# != 0 ]; then
+        rb_bytes=$(du -csx -B1 -- "$@") && rb_free=$(stat -f -c '%a * %S' -- "$rb_run") || return 1
+        rb_bytes=${rb_bytes%?total}
+        rb_bytes=${rb_bytes##*[!0-9]}
+        # shellcheck disable=SC2004 # the variable holds an expression
+        [ "$rb_bytes" -le 1073741824 ] && [ "$rb_bytes" -le $(($rb_free / 4)) ] || return 1
+        mkdir -- "$rb_copy" && cp -a -t "$rb_copy" -- "$@" && rb_sync_copies "$@" || return 1
+    fi
+    # The name of a holding directory ends with the name of its record.
+    for rb_item; do
+        # Another user may have replaced the holding directory since it was checked.
+        # shellcheck disable=SC3067 # -O is in dash, bash and busybox
+        [ ! -L "$rb_copy/${rb_item##*/}" ] && [ -O "$rb_copy/${rb_item##*/}" ] || return 1
+        rb_rename "$rb_copy/${rb_item##*/}" "$rb_run/path-${rb_item##*.path-}.files" || return 1
+    done
+    sync "$rb_run"
+}
+
+# Syncs the copies in rb_copy. Only a tree is worth syncing the whole file system for.
+rb_sync_copies() { # holding-directory...
+    for rb_item; do
+        shift
+        rb_item=$rb_copy/${rb_item##*/}
+        if [ -L "$rb_item/original" ]; then
+            set -- "$@" "$rb_item"
+        elif [ -f "$rb_item/original" ] && [ -r "$rb_item/original" ]; then
+            set -- "$@" "$rb_item/original" "$rb_item"
+        else
+            command sync -f "$rb_copy"
+            return
+        fi
+    done
+    sync "$@"
+}
+
+# Deletes the retained copy of a file with secrets if the change in rb_record replaced or removed that file.
+rb_delete_retained_secrets() { # secret-path...
+    for rb_item; do
+        case $rb_item/ in "$rb_path"/*) ;; *) continue ;; esac
+        rb_find_holding
+        cd -P -- "$rb_holding" 2>/dev/null || return 0
+        # A full disk must not keep the secret. Without this file, a revert refuses.
+        printf intermediate >"$rb_record.deleted" || :
+        (
+            set -- "original${rb_item#"$rb_path"}"
+            rb_enter_recorded_parent "$PWD/$1" && [ -f "$rb_leaf" ] || exit 0
+            # Another user may have given the name of the holding directory to another one. Compare upwards, because the
+            # way down may lead through a retained link.
+            rb_upward=. rb_below=$1
+            while [ "$rb_below" != "${rb_below#*/}" ]; do rb_below=${rb_below#*/} rb_upward=$rb_upward/..; done
+            # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+            [ "$rb_upward" -ef "$rb_held" ] || rb_fail_because_replaced "$rb_holding"
+            rm -f -- "$rb_leaf"
+        )
+        cd /
+    done
+}
+
+# Deletes the retained file if rb_path has ended up with the same content, because that content is secret.
+rb_delete_duplicate_original() {
+    rb_find_holding
+    rb_copy=$rb_held/original
+    if [ -L "$rb_copy" ] || [ ! -f "$rb_copy" ] || [ ! -f "$rb_path" ]; then return 0; fi
+    rb_compute_sha256 "$rb_path"
+    rb_first=$rb_sum
+    rb_compute_sha256 "$rb_copy"
+    [ "$rb_sum" = "$rb_first" ] || return 0
+    printf '%s' "duplicate//$rb_path//" >"$rb_record.deleted" || :
+    rm -f -- "$rb_copy"
+}
+
+# Tidies up after changes that will not be undone. The records are in the order of the changes.
+rb_archive_retained_paths() { # record...
+    rb_expand_groups "$@"
+    find "$rb_run" -maxdepth 1 -name 'upload-*' -type f -delete
+    rb_left=
+    set --
+    rb_elsewhere=
+    for rb_each in $rb_numbers; do
+        rb_record=$rb_run/path-$rb_each
+        rb_read_path_record || continue
+        rb_read_holding_record
+        if [ "$rb_holding" != "$rb_record.files" ] && ! rb_is_on_recorded_mount; then
+            rb_left="$rb_left, $rb_holding"
+            continue
+        fi
+        case ${rb_details%% *}:$rb_extra in created:/* | replaced:/*)
+            # The original stays in its working directory, and is not copied to another file system.
+            rb_find_holding
+            rb_remove_second_name "$rb_extra"
+            rb_staging_prefix=
+            rb_delete_record
+            continue
+            ;;
+        esac
+        rb_delete_retained_secrets "$@"
+        case $rb_details in *' secret')
+            set -- "$@" "$rb_path"
+            rb_delete_duplicate_original
+            ;;
+        esac
+        [ "$rb_holding" = "$rb_record.files" ] || rb_elsewhere="$rb_elsewhere $rb_each"
+    done
+    set --
+    for rb_each in $rb_elsewhere; do
+        set -- "$@" "$rb_run/path-$rb_each"
+        [ $# -lt 100 ] || {
+            rb_archive_what_fits "$@"
+            set --
+        }
+    done
+    [ $# = 0 ] || rb_archive_what_fits "$@"
+    [ -z "$rb_left" ] || rb_fail "retained copies are too large for $rb_run or cannot be copied, and remain in ${rb_left#, }"
+}
+
+# Deletes the holding directories that a run has left on other file systems. Returns 1 at a directory that holds the
+# only copy of another run's data.
+rb_remove_holdings() { # run-directory
+    set +f
+    for rb_record in "$1"/path-*.holding; do
+        [ -f "$rb_record" ] || continue
+        rb_record=${rb_record%.holding}
+        # A directory that another user has put in its place is not the run's to delete.
+        (rb_find_holding) 4>/dev/null || continue
+        rb_find_holding
+        case $rb_holding in */".runbook-${1##*/}".*) ;; *) continue ;; esac
+        if rb_holds_only_copy "$rb_holding" "${1##*/}"; then return 1; fi
+        rb_delete_holding || rb_fail "cannot delete $rb_holding"
+    done
+}

@@ -1,0 +1,148 @@
+# Undoes a change of attributes. Later changes by others stay, but a temporary owner keeps no access, and a modified
+# executable does not get its privileges back.
+
+# Names the attributes in rb_version.
+rb_note_later_attributes() { # consequence
+    IFS=: read -r rb_later_mode rb_later_uid rb_later_gid _ <<END
+$rb_version
+END
+    rb_send_message note "$rb_path was given mode $rb_later_mode and owner $rb_later_uid:$rb_later_gid after this run had changed it. $1"
+}
+
+rb_undo_attributes() { # mode uid gid touch|keep accessed modified identity
+    if rb_exists "$rb_leaf"; then
+        rb_with_pinned_entry rb_undo_pinned_attributes "$@"
+    else
+        rb_send_message note "$rb_path was moved or removed after this run had changed it, so its owner and mode were not restored."
+    fi
+}
+
+rb_undo_pinned_attributes() { # mode uid gid touch|keep accessed modified identity
+    rb_read_version "$rb_pinned"
+    if ! rb_has_identity "$rb_pinned" "$7" && ! rb_is_restored_entry "$2"; then
+        rb_send_message note "$rb_path was replaced after this run had changed it, so its owner and mode were left as they are."
+        return 0
+    fi
+    rb_read_attributes "$rb_pinned"
+    rb_wanted_mode=$1 rb_wanted_uid=$2 rb_wanted_gid=$3 rb_was_given_away='' rb_was_written=
+    if [ "$rb_progress" = 'done' ]; then
+        rb_respect_later_changes "$@"
+    elif [ "$rb_old_uid" != "$2" ] && ! rb_is_trusted_user "$rb_old_uid"; then
+        rb_was_given_away=yes
+    fi
+    # A program gets its privileges back last, when nobody else can open it for writing any more.
+    rb_plain_mode=$rb_wanted_mode
+    if rb_is_link "$rb_pinned"; then
+        rb_plain_mode=
+    elif [ "${#rb_extra}" = 64 ] && [ $((0$rb_wanted_mode & 06000)) != 0 ]; then
+        rb_plain_mode=$(printf %o $((0$rb_wanted_mode & 01777)))
+    fi
+    rb_compare_attributes "$rb_pinned" "$rb_plain_mode" "$rb_wanted_uid" "$rb_wanted_gid"
+    rb_apply_attributes "$rb_pinned"
+    if [ -n "$rb_was_given_away" ] && ! rb_is_link "$rb_pinned"; then rb_restore_acl; fi
+    if [ "${#rb_extra}" = 64 ]; then rb_restore_privileges "$2" "$3"; fi
+    [ -z "$rb_was_given_away" ] || rb_note_work_of_temporary_owner
+    if [ "$4" = touch ] && [ -z "$rb_was_written" ] && [ "$rb_old_accessed $rb_old_modified" != "$5 $6" ]; then
+        touch -c -a -d "@$5" -- "$rb_pinned"
+        touch -c -m -d "@$6" -- "$rb_pinned"
+    fi
+    rb_sync_attributes
+}
+
+# Succeeds if the pinned entry, whose version is in rb_version, is a copy that the undo of a later step has put back.
+rb_is_restored_entry() { # original-uid
+    [ "$rb_version" = "$rb_left_version" ] || return 1
+    if [ "${#rb_extra}" = 64 ] && [ -f "$rb_pinned" ] && ! rb_is_link "$rb_pinned"; then
+        rb_compute_sha256 "$rb_pinned" && [ "$rb_sum" = "$rb_extra" ]
+        return
+    fi
+    # The directory may have belonged to the same user as the entry, and the rollback may have taken it back since.
+    rb_text=${rb_version#*:}
+    { [ "${rb_text%%:*}" = "$1" ] || rb_is_trusted_user "${rb_text%%:*}"; } && ! rb_is_replaceable "$rb_path"
+}
+
+rb_note_work_of_temporary_owner() {
+    if [ -n "$rb_was_written" ]; then
+        rb_send_message note "$rb_path was written while it belonged to user ID $rb_old_uid. The rollback has kept that content."
+    elif [ -d "$rb_pinned" ] && ! rb_is_link "$rb_pinned" &&
+        [ -n "$(find "$rb_pinned" -mindepth 1 -maxdepth 1 -uid "$rb_old_uid" -print -quit)" ]; then
+        rb_send_message note "$rb_path belonged to user ID $rb_old_uid during this run, and still contains paths of that user."
+    fi
+}
+
+# Keeps each attribute that is neither as the step found it nor as the step left it. A user to whom the step gave the
+# path must not keep access to it, so what that user can change is always restored.
+rb_respect_later_changes() { # mode uid gid
+    IFS=: read -r rb_left_mode rb_left_uid rb_left_gid rb_left_content <<END
+$rb_left_version
+END
+    [ -z "$rb_left_content" ] || [ "$rb_left_content" = "$rb_old_size:$rb_old_modified" ] || rb_was_written=yes
+    [ "$rb_left_uid" = "$2" ] || rb_is_trusted_user "$rb_left_uid" || rb_was_given_away=yes
+    case $rb_old_uid in "$2" | "$rb_left_uid") ;; *) rb_wanted_uid=$rb_old_uid ;; esac
+    case $rb_old_gid in "$3" | "$rb_left_gid") ;; *) rb_wanted_gid=$rb_old_gid ;; esac
+    # An interrupted undo may have changed the owner, which clears the setuid and setgid bits.
+    case $((0$rb_old_mode | 06000)) in $((0$1 | 06000)) | $((0$rb_left_mode | 06000))) ;; *) rb_wanted_mode=$rb_old_mode ;; esac
+    [ "$rb_wanted_mode $rb_wanted_uid $rb_wanted_gid" != "$1 $2 $3" ] || return 0
+    if [ -n "$rb_was_given_away" ] && [ "$rb_wanted_uid" = "$2" ]; then
+        rb_wanted_mode=$1 rb_wanted_gid=$3
+        rb_note_later_attributes "The rollback has restored the original mode and owner."
+    else
+        rb_note_later_attributes "The rollback has kept that change."
+    fi
+}
+
+# Removes the ACL entries that the temporary owner may have added. cp copies an ACL together with the mode.
+rb_restore_acl() {
+    [ "$rb_extra" = acl ] || rb_has_acl "$rb_pinned" || return 0
+    if [ "$rb_extra" = acl ]; then
+        setfacl -k --set-file="$rb_record.attributes" -- "$rb_pinned"
+    elif [ "$rb_extra" = no-acl ]; then
+        mkdir -p -- "$rb_record.files"
+        cp -R --preserve=mode -T -- "$rb_record.files" "$rb_pinned"
+    elif [ -f "$rb_record.attributes" ]; then
+        rb_copy_attributes to "$rb_record.attributes" mode
+    else
+        rb_send_message note "$rb_path has an ACL, which user ID $rb_old_uid could change during this run. It was not restored."
+    fi
+    chmod -- "00$rb_plain_mode" "$rb_pinned"
+}
+
+# Restores the setuid bit, the setgid bit and the capabilities, if the file still has its owner and its content.
+rb_restore_privileges() { # uid gid
+    rb_is_privileged=
+    if [ "$((0$rb_wanted_mode))" != "$((0$rb_plain_mode))" ] ||
+        { [ -x "$rb_pinned" ] && [ -n "$(getcap "$rb_record.attributes" 2>/dev/null)" ]; }; then rb_is_privileged=yes; fi
+    rb_program=$rb_pinned
+    # Whoever could write to the file may still have it open, and could change it after the comparison.
+    if [ -n "$rb_is_privileged" ] && [ "$rb_old_links" = 1 ] && { [ -n "$rb_was_given_away" ] || [ $((0$rb_old_mode & 022)) != 0 ]; }; then
+        rb_stage_copy_of_program
+    fi
+    rb_compute_sha256 "$rb_program"
+    [ "$rb_sum" = "$rb_extra" ] || rb_was_written=yes
+    if [ "$rb_sum $rb_wanted_uid $rb_wanted_gid" != "$rb_extra $1 $2" ]; then
+        [ -z "$rb_is_privileged" ] ||
+            rb_send_message note "$rb_path was changed by others during this run, so its setuid bit, setgid bit or capabilities were not restored."
+        return 0
+    fi
+    # What the kernel rejected, as on a read-only file system, needs no undo, and the undo would be rejected too.
+    if [ "$rb_program" = "$rb_pinned" ] && [ -f "$rb_record.attributes" ] && { [ -w "$rb_pinned" ] || [ "$rb_progress" = 'done' ]; } &&
+        ! rb_error=$(rb_copy_attributes to "$rb_record.attributes" xattr 2>&1); then
+        # cp opens the file for writing, which fails while a program runs from the file. A copy can take its place.
+        [ "$rb_old_links" = 1 ] || rb_fail "cannot restore the capabilities of $rb_path: $rb_error"
+        rb_stage_copy_of_program
+    fi
+    [ "$((0$rb_wanted_mode))" = "$((0$rb_plain_mode))" ] || chmod -- "00$rb_wanted_mode" "$rb_program"
+    [ "$rb_program" != "$rb_pinned" ] || return 0
+    [ ! -f "$rb_record.attributes" ] || cp --attributes-only --preserve=xattr -T -- "$rb_record.attributes" "$rb_program"
+    sync "$rb_program"
+    rb_rename "$rb_program" "$rb_leaf"
+    sync .
+    rb_open_entry || rb_fail_because_replaced "$rb_path"
+}
+
+rb_stage_copy_of_program() {
+    rb_delete_holding
+    rb_create_holding
+    rb_program=$rb_held/new
+    cp -L --preserve=all -T -- "$rb_pinned" "$rb_program"
+}

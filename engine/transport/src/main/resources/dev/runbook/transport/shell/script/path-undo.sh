@@ -1,0 +1,216 @@
+# Undoes a path change from its record, and retains the data that other programs have put at the path since the change.
+
+rb_restore_path() { # record [keep]
+    rb_keeps_used_directory=${2:-}
+    rb_record=$rb_run/path-$1
+    [ -e "$rb_record" ] || [ -e "$rb_record.holding" ] || rb_exit_already_done
+    rb_undo_recorded_change
+}
+
+# Undoes the change in rb_record, however far it got, and deletes its files. May itself be interrupted and repeated.
+rb_undo_recorded_change() {
+    [ -e "$rb_record" ] || [ -e "$rb_record.holding" ] || return 0
+    rb_find_skip_file
+    if [ -e "$rb_skip_file" ] && ! (rb_check_undo) 4>/dev/null; then
+        rb_skip_recorded_change
+        return 0
+    fi
+    rb_staging_prefix=
+    rb_find_holding
+    if rb_read_path_record; then
+        # shellcheck disable=SC2086 # split into fields on purpose
+        set -- $rb_details
+        if [ "$1" = group ]; then
+            rb_undo_group
+        elif rb_enter_changed_directory "$1"; then
+            case $1 in
+                attributes) rb_undo_attributes "$2" "$3" "$4" "$5" "$6" "$7" "$8" ;;
+                directories) rb_undo_directories ;;
+                created | replaced)
+                    if rb_was_installed; then rb_undo_installation "$1" "$2"; fi
+                    case $1:$rb_extra in replaced:/*) rb_remove_second_name "$rb_extra.before" ;; esac
+                    ;;
+                removed) rb_undo_removal ;;
+                tree) rb_undo_tree "$2" ;;
+            esac
+        fi
+    fi
+    rb_delete_record
+}
+
+# Enters the directory of the change in rb_record. Returns 1 if nothing is left to undo there, and fails if the
+# directory is not the one that the step changed.
+rb_enter_changed_directory() { # kind
+    rb_entered=0
+    rb_enter_recorded_parent "$rb_path" || rb_entered=$?
+    [ "$rb_entered" = 2 ] || rb_is_on_recorded_mount ||
+        rb_fail "cannot restore $rb_path, because a file system has been mounted or unmounted above it since the" \
+            "change, and the path now leads to the mount on $rb_mount_point. Return the mounts to their earlier state"
+    case $rb_entered:$1 in
+        0:*) if rb_has_identity . "${rb_recorded_parent%:*}" || rb_is_restored_directory; then return 0; fi ;;
+        2:* | 1:replaced | 1:removed) ;;
+        *)
+            rb_send_message note "$rb_path was not restored, because its directory has been moved or removed."
+            return 1
+            ;;
+    esac
+    rb_stop_undo "cannot restore $rb_path, because $rb_parent is no longer the directory that this run changed. Another" \
+        "user or program has moved, removed or replaced it. Move the original directory back"
+}
+
+# Sets rb_skip_file to the file with which the operator gives up a change, or all blocked members of a group.
+rb_find_skip_file() {
+    rb_skip_file=${rb_record##*/path-}
+    rb_skip_file=${rb_record%/*}/path-${rb_skip_file%%-*}.skip
+}
+
+rb_stop_undo() { # cause-and-remedy...
+    rb_find_skip_file
+    rb_fail "$*, or run \`touch $rb_skip_file\` on the host to leave the path as it is. Then repeat the rollback"
+}
+
+# Exits with an error if the undo of the change in rb_record would stop.
+rb_check_undo() {
+    rb_find_holding
+    rb_read_path_record || return 0
+    case $rb_details in replaced* | removed) rb_require_holding ;; esac
+    [ "$rb_details" = group ] || rb_enter_changed_directory "${rb_details%% *}" || :
+}
+
+# The undo of a later step, such as the removal of a package, may have brought the directory back as a copy.
+rb_is_restored_directory() {
+    [ "$(stat -c %u .)" = "${rb_recorded_parent##*:}" ] && rb_read_version "$rb_leaf" &&
+        [ "$rb_version" = "$rb_left_version" ] && ! rb_is_replaceable "$rb_parent"
+}
+
+# Gives up a change at the operator's request. The original is retained like the data of another program.
+rb_skip_recorded_change() {
+    rb_read_path_record || rb_path="The path of $rb_record"
+    set -- "$rb_record"
+    rb_choose_displaced_record
+    for rb_item in .files .holding; do [ ! -e "$1$rb_item" ] || mv -T -- "$1$rb_item" "$rb_record$rb_item"; done
+    rb_holding=$rb_record.files
+    if rb_read_whole_file "$rb_record.holding"; then
+        case $rb_text in "$1.files//"*) rm -- "$rb_record.holding" ;; *) rb_holding=${rb_text%%//*} ;; esac
+    fi
+    rm -f -- "$1" "$1.attributes"
+    rb_text="$rb_path was left as it is, as requested."
+    if rb_exists "$rb_holding/original"; then rb_text="$rb_text Its original is in $rb_holding/original"; fi
+    rb_send_message note "$rb_text"
+}
+
+rb_was_installed() {
+    ! rb_exists "$rb_held/new" || { [ -L "$rb_leaf" ] && rb_is_same_inode "$rb_leaf" "$rb_held/new"; }
+}
+
+rb_require_holding() {
+    [ -d "$rb_held" ] || rb_stop_undo "cannot restore $rb_path, because its retained copy in $rb_holding no longer exists. Put it back"
+}
+
+rb_undo_installation() { # created|replaced version
+    if [ "$1" = replaced ]; then
+        rb_require_holding
+        rb_exists "$rb_held/original" || return 0
+    fi
+    if rb_exists "$rb_leaf"; then
+        if [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
+            rb_retain_foreign_data move
+        else
+            rb_read_version "$rb_leaf"
+            # The operator may have moved the original back from its second name.
+            [ "$2" = "$rb_version" ] || { [ "$1" = replaced ] && rb_is_same_inode "$rb_leaf" "$rb_held/original"; } ||
+                rb_retain_foreign_data link
+        fi
+    elif [ "$1" = replaced ]; then
+        rb_send_message note "$rb_path was moved or removed after this run had written it. The rollback has put the original back."
+    else
+        rb_send_message note "$rb_path was moved or removed after this run had written it, so the rollback has not deleted it."
+    fi
+    if [ "$1" = created ]; then
+        rb_exists "$rb_leaf" || return 0
+        rm -f -- "$rb_leaf"
+    elif ! rb_exists "$rb_leaf" || ! rb_is_same_inode "$rb_leaf" "$rb_held/original"; then
+        rb_replace_path_with "$rb_held/original" mv -f -T --
+    fi
+    sync .
+}
+
+rb_undo_removal() {
+    rb_require_holding
+    rb_exists "$rb_held/original" || return 0
+    if rb_exists "$rb_leaf"; then
+        [ "$rb_progress" = 'done' ] ||
+            rb_fail "the removal of $rb_path was interrupted. Move any missing files back from $rb_holding/original, and then delete that copy"
+        rb_retain_foreign_data move
+    fi
+    mv -T -- "$rb_held/original" "$rb_leaf"
+    sync .
+}
+
+# rb_path is the first directory that the action created, and rb_extra is the last.
+rb_undo_directories() {
+    if [ -L "$rb_leaf" ] || [ ! -d "$rb_leaf" ]; then
+        if rb_exists "$rb_leaf" && [ "$rb_progress" = 'done' ]; then rb_retain_foreign_data move; fi
+        return 0
+    fi
+    rb_read_version "$rb_leaf"
+    [ "$rb_progress" != 'done' ] || [ "$rb_version" = "$rb_left_version" ] || rb_note_later_attributes "The rollback has removed it."
+    (rb_remove_empty_directories "$rb_extra" "$rb_path")
+    rmdir --ignore-fail-on-non-empty -- "$rb_leaf"
+    [ ! -d "$rb_leaf" ] || rb_undo_used_directory
+    sync .
+}
+
+# Handles a new directory with entries that no step recorded. If a command without an undo has started, the entries may
+# be its results, which stay like its other effects.
+rb_undo_used_directory() {
+    if [ -n "${rb_keeps_used_directory:-}" ] && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
+        rb_send_message note "the new directory $rb_path was left in place, because it has content that no step recorded"
+    else
+        rb_retain_foreign_data move
+    fi
+}
+
+rb_remove_empty_directories() { # deepest ancestor-that-stays
+    while [ "$1" != "$2" ]; do
+        if rb_enter_recorded_parent "$1" && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
+            rmdir --ignore-fail-on-non-empty -- "$rb_leaf"
+        fi
+        set -- "${1%/*}" "$2"
+    done
+}
+
+# Retains what another program has written at rb_path since the change, because that may be the only copy of its data.
+rb_retain_foreign_data() { # move|link
+    if rb_contains_mount "$rb_path"; then rb_fail "cannot restore $rb_path, because a file system is mounted on $rb_item"; fi
+    # The subshell protects the variables of the change that is being undone.
+    (rb_displace_path "$1")
+}
+
+rb_choose_displaced_record() {
+    rb_count=1
+    while rb_exists "$rb_record.displaced-$rb_count.holding" || rb_exists "$rb_record.displaced-$rb_count.files"; do
+        rb_count=$((rb_count + 1))
+    done
+    rb_record=$rb_record.displaced-$rb_count
+}
+
+# Sets rb_displaced to the new location.
+rb_displace_path() { # move|link
+    rb_choose_displaced_record
+    if [ "$1" = move ]; then rb_try_to_create_holding; else rb_create_holding; fi
+    if [ -n "$rb_exposed_access" ]; then
+        # A new name in the same directory needs no private directory.
+        rb_displaced=${rb_parent%/}/${rb_holding##*/}
+        mkdir -- "$rb_record.files"
+        rb_write_path_record displaced "$rb_displaced"
+        rb_rename "$rb_leaf" "./${rb_displaced##*/}"
+    else
+        rb_write_path_record displaced -
+        if [ "$1" = move ]; then mv -T -- "$rb_leaf" "$rb_held/original"; else rb_link_original; fi
+        # Data that cannot be moved to the run's directory is safe where it is, and must not stop the rollback.
+        if [ "$rb_holding" != "$rb_record.files" ] && rb_archive_holdings "$rb_record"; then rb_holding=$rb_record.files; fi
+        rb_displaced=$rb_holding/original
+    fi
+    rb_send_message note "$rb_path was changed after this run had written it. That version is now in $rb_displaced"
+}
