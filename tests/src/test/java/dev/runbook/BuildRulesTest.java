@@ -64,16 +64,8 @@ class BuildRulesTest {
     @Test
     void definesEveryShellFunctionThatScriptsCall() throws IOException {
         var code = new StringBuilder();
-        for (var module : listModules(CliRunner.home())) {
-            var root = module.resolve("src/main/resources");
-            if (Files.isDirectory(root)) {
-                try (var files = Files.walk(root)) {
-                    for (var file : files.filter(path -> path.toString().endsWith(".sh"))
-                            .toList()) {
-                        code.append(Files.readString(file).replaceAll("(?m)^\\s*#.*", ""));
-                    }
-                }
-            }
+        for (var script : readSources("src/main/resources", ".sh").values()) {
+            code.append(removeShellComments(script));
         }
         var names = findNames("\\b((?:rb|system)_\\w*[a-z0-9])\\b", code);
         var functions = findNames("(\\w+)\\(\\) [{(]", code);
@@ -83,6 +75,40 @@ class BuildRulesTest {
         assertThat(names).contains("rb_refuse").isSubsetOf(functions);
     }
 
+    /** Shell variables are global, so only the comment shows the interface. See docs/maintainers/hosts.md. */
+    @Test
+    void documentsVariablesOfPathFunctionsThatOtherFilesCall() throws IOException {
+        var sources = readSources("src/main/resources", ".sh");
+        sources.putAll(readSources("src/main/java", ".java"));
+        var defined = new TreeSet<String>();
+        var documented = new TreeSet<String>();
+        var calledFromOtherFiles = new TreeSet<String>();
+        sources.forEach((file, source) -> {
+            if (!source.contains("rb_")) {
+                return;
+            }
+            var names = findNames("\\b(rb_\\w+)", removeShellComments(source));
+            if (file.getFileName().toString().startsWith("path-")) {
+                var functions = findNames("(?m)^(\\w+)\\(\\)", source);
+                names.removeAll(functions);
+                defined.addAll(functions);
+                documented.addAll(findNames("# Reads: .+\n(?:#.*\n)*# Sets: .+\n(?:#.*\n)*(\\w+)\\(\\)", source));
+            }
+            calledFromOtherFiles.addAll(names);
+        });
+        calledFromOtherFiles.retainAll(defined);
+
+        assertThat(calledFromOtherFiles)
+                .contains("rb_touch_path", "rb_find_holding")
+                .filteredOn(function -> !documented.contains(function))
+                .as("functions in path-*.sh that need the comments \"# Reads:\" and \"# Sets:\"")
+                .isEmpty();
+    }
+
+    private static String removeShellComments(String script) {
+        return script.replaceAll("(?m)^\\s*#.*", "");
+    }
+
     private static Set<String> findNames(String regex, CharSequence code) {
         var names = new TreeSet<String>();
         Pattern.compile(regex).matcher(code).results().forEach(match -> names.add(match.group(1)));
@@ -90,12 +116,17 @@ class BuildRulesTest {
     }
 
     private static Map<Path, String> readTestSources() throws IOException {
+        return readSources("src/test/java", ".java");
+    }
+
+    private static Map<Path, String> readSources(String directory, String suffix) throws IOException {
         var sources = new TreeMap<Path, String>();
         for (var module : listModules(CliRunner.home())) {
-            var root = module.resolve("src/test/java");
+            var root = module.resolve(directory);
             if (Files.isDirectory(root)) {
                 try (var files = Files.walk(root)) {
-                    for (var file : files.filter(Files::isRegularFile).toList()) {
+                    for (var file : files.filter(path -> path.toString().endsWith(suffix))
+                            .toList()) {
                         sources.put(file, Files.readString(file));
                     }
                 }

@@ -1,7 +1,10 @@
 # The actions that write, link and remove files, create directories and set attributes (PathAction.java). Each action
 # looks at the path, changes only what differs, and first writes a record of what it found (path-records.sh). The undo
 # action works from that record alone (path-undo.sh).
+# docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
 
+# Reads: rb_is_tree_member, rb_keeps_used_directory
+# Sets: nothing
 rb_set_path_attributes() { # record path mode uid gid file|any|optional
     rb_begin_path_change "$1"
     [ -e "$2" ] || [ "$6" != optional ] || rb_exit_already_done
@@ -10,6 +13,8 @@ rb_set_path_attributes() { # record path mode uid gid file|any|optional
     rb_change_target_in_place "$2" "$3" "$4" "$5" keep
 }
 
+# Reads: rb_edited_sum, rb_is_tree_member, rb_keeps_used_directory, rb_other, rb_other_parent, rb_secrecy, rb_work_path
+# Sets: nothing
 rb_touch_path() { # record path mode uid gid
     rb_begin_path_change "$1"
     if [ -e "$2" ]; then
@@ -25,6 +30,9 @@ rb_touch_path() { # record path mode uid gid
 }
 
 # The content is the text itself, its base64 form, the name of an upload in the run's directory, or the path of a file.
+# Reads: rb_edited_sum, rb_expected_sum, rb_if_exists, rb_is_concealed, rb_is_tree_member, rb_keeps_used_directory,
+#   rb_secrecy, rb_validator, rb_validator_seconds, rb_work_path
+# Sets: nothing
 rb_write_file() { # record path mode uid gid name-in-directory public|secret|base64|upload|file content size sha256
     rb_begin_path_change "$1"
     rb_destination=$2
@@ -116,6 +124,8 @@ rb_take_mode_without_acl() {
     rb_send_message note "The new $rb_path does not have the ACL that its previous owner, user ID $rb_old_uid, could set."
 }
 
+# Reads: rb_edited_sum, rb_is_tree_member, rb_keeps_used_directory, rb_other, rb_other_parent, rb_secrecy, rb_work_path
+# Sets: nothing
 rb_ensure_link() { # record path target [replace [uid]]
     rb_begin_path_change "$1"
     rb_require_parent "$2"
@@ -134,6 +144,8 @@ rb_ensure_link() { # record path target [replace [uid]]
     rb_install_staged_path public
 }
 
+# Reads: rb_is_tree_member, rb_keeps_used_directory
+# Sets: nothing
 rb_ensure_directory() { # record path mode uid gid update|keep
     rb_begin_path_change "$1"
     if [ -d "$2" ]; then
@@ -174,6 +186,8 @@ rb_ensure_directory() { # record path mode uid gid update|keep
     rb_finish_path_change "$rb_first_version" "$@"
 }
 
+# Reads: rb_path, rb_pinned
+# Sets: nothing
 rb_set_up_new_directory() { # mode uid gid
     [ -n "$1$2$3" ] || return 0
     if rb_is_link "$rb_pinned" || [ ! -d "$rb_pinned" ] || ! rb_is_empty "$rb_pinned"; then
@@ -183,6 +197,8 @@ rb_set_up_new_directory() { # mode uid gid
 }
 
 # Succeeds if a file system is mounted on or below a resolved path. A rename would take such a mount along.
+# Reads: nothing
+# Sets: rb_item
 rb_contains_mount() { # path
     [ ! -L "$1" ] || return 1
     while read -r _ _ _ _ rb_item _; do
@@ -201,6 +217,8 @@ rb_contains_mount() { # path
     return 1
 }
 
+# Reads: rb_is_tree_member, rb_keeps_used_directory
+# Sets: nothing
 rb_remove_path() { # record path
     rb_begin_path_change "$1"
     if ! rb_exists "$2"; then
@@ -215,6 +233,8 @@ rb_remove_path() { # record path
     rb_retain_removed_entry
 }
 
+# Reads: rb_leaf, rb_parent, rb_path, rb_record
+# Sets: nothing
 rb_retain_removed_entry() {
     rb_create_holding
     rb_write_path_record removed - "$rb_held"

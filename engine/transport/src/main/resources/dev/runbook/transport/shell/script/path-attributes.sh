@@ -1,5 +1,9 @@
 # Reads, compares, records and changes the mode, the owner and the other attributes of a path.
+# docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
 
+# Reads: nothing
+# Sets: rb_old_accessed, rb_old_gid, rb_old_identity, rb_old_links, rb_old_mode, rb_old_modified, rb_old_size,
+#   rb_old_uid
 rb_read_attributes() { # path
     rb_text=$(rb_stat_entry '%a %u %g %s %.9X %.9Y %h %i:%.9W' "$1")
     # shellcheck disable=SC2086 # split into fields on purpose
@@ -10,6 +14,8 @@ rb_read_attributes() { # path
 
 # Sets rb_new_owner and rb_new_mode to the arguments of chown and chmod, or to nothing if rb_read_attributes found the
 # requested values. Even a chown to the current owner would clear the setuid bit and the capabilities.
+# Reads: rb_old_gid, rb_old_mode, rb_old_uid
+# Sets: rb_new_mode, rb_new_owner
 rb_compare_attributes() { # path mode uid gid
     rb_compared=$1
     shift
@@ -26,6 +32,8 @@ rb_compare_attributes() { # path mode uid gid
     fi
 }
 
+# Reads: rb_new_mode, rb_new_owner
+# Sets: nothing
 rb_apply_attributes() { # pinned-or-private-path
     if [ -n "$rb_new_owner" ]; then
         if rb_is_link "$1"; then chown -h -- "$rb_new_owner" "$1"; else chown -- "$rb_new_owner" "$1"; fi
@@ -40,6 +48,8 @@ rb_apply_attributes() { # pinned-or-private-path
     [ -z "$rb_new_mode" ] || chmod -- "00$rb_new_mode" "$1"
 }
 
+# Reads: nothing
+# Sets: nothing
 rb_apply_attributes_to_new_path() { # path mode uid gid
     rb_new_mode=$2
     rb_new_owner=${3:++$3}${4:+:+$4}
@@ -47,6 +57,8 @@ rb_apply_attributes_to_new_path() { # path mode uid gid
 }
 
 # Changes the attributes of the pinned entry in place.
+# Reads: rb_leaf, rb_parent, rb_path, rb_pinned, rb_record
+# Sets: nothing
 rb_change_in_place() { # mode uid gid touch|keep
     if [ -n "$1" ] || [ "$4" = touch ]; then ! rb_is_link "$rb_pinned" || rb_fail_because_replaced "$rb_path"; fi
     rb_read_attributes "$rb_pinned"
@@ -70,6 +82,9 @@ rb_change_in_place() { # mode uid gid touch|keep
 }
 
 # Writes the record for the pinned entry, after rb_read_attributes and rb_compare_attributes.
+# Reads: rb_leaf, rb_new_owner, rb_old_accessed, rb_old_gid, rb_old_identity, rb_old_mode, rb_old_modified, rb_old_size,
+#   rb_old_uid, rb_parent, rb_path, rb_pinned, rb_record
+# Sets: nothing
 rb_record_attributes() { # touch|keep
     rb_details="attributes $rb_old_mode $rb_old_uid $rb_old_gid $1 $rb_old_accessed $rb_old_modified $rb_old_identity"
     rb_sum=- rb_saved=
@@ -98,6 +113,8 @@ rb_record_attributes() { # touch|keep
 
 # Copies attributes from or to the pinned file. The cp of the Rust coreutils takes the name of a descriptor for a link,
 # so it needs another name that cannot be replaced.
+# Reads: rb_leaf, rb_parent, rb_path, rb_pinned
+# Sets: nothing
 rb_copy_attributes() { # from|to file attributes
     if [ -z "$rb_datasync" ] || [ "$rb_pinned" != /proc/self/fd/7 ]; then
         rb_copy_attributes_by_name "$rb_pinned" "$@"
@@ -119,14 +136,20 @@ rb_copy_attributes_by_name() { # name from|to file attributes
     cp -L --attributes-only --preserve="$3" -T -- "$1" "$2"
 }
 
+# Reads: nothing
+# Sets: nothing
 rb_has_acl() { # path
     case $(ls -ldL -- "$1") in ??????????+*) ;; *) return 1 ;; esac
 }
 
+# Reads: rb_pinned
+# Sets: nothing
 rb_sync_attributes() {
     if ! rb_is_link "$rb_pinned" && { [ -f "$rb_pinned" ] || [ -d "$rb_pinned" ]; } && [ -r "$rb_pinned" ]; then sync "$rb_pinned"; fi
 }
 
+# Reads: rb_is_tree_member, rb_record
+# Sets: nothing
 rb_change_target_in_place() { # path mode uid gid touch|keep
     rb_require_target "$1"
     shift

@@ -1,7 +1,10 @@
 # Creates, finds and deletes holding directories. A holding directory is private, is on the file system of the changed
 # path, and holds the staged file and the retained original of one change (path-records.sh).
+# docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
 
 # Sets rb_holding to the holding directory of rb_record, which need not exist.
+# Reads: rb_record
+# Sets: rb_holding, rb_holding_identity, rb_staging_prefix
 rb_read_holding_record() {
     rb_holding=$rb_record.files rb_holding_identity=
     rb_read_whole_file "$rb_record.holding" || return 0
@@ -15,6 +18,8 @@ rb_read_holding_record() {
 }
 
 # Also sets rb_held to a name of that directory that no other user can replace.
+# Reads: rb_record
+# Sets: rb_held, rb_holding, rb_staging_prefix
 rb_find_holding() {
     rb_read_holding_record
     rb_held=$rb_holding
@@ -51,6 +56,8 @@ rb_open_holding() {
     return 1
 }
 
+# Reads: nothing
+# Sets: nothing
 rb_is_empty() { # readable-directory
     set +f
     set -- "$1"/* "$1"/.[!.]* "$1"/..?*
@@ -60,6 +67,8 @@ rb_is_empty() { # readable-directory
 # Creates a private holding directory that a rename can reach from the working directory. Only a rename keeps hard links
 # and every attribute, works on a full disk, and takes no time for a large tree. If the run's directory is on another
 # file system, the top of the path's own file system is used, which programs are least likely to read.
+# Reads: rb_parent, rb_path, rb_record
+# Sets: rb_exposed_access, rb_held, rb_holding, rb_staging_prefix
 rb_create_holding() {
     rb_try_to_create_holding || return
     [ -z "$rb_exposed_access" ] || rb_fail_without_private_directory "$rb_exposed_access"
@@ -67,6 +76,8 @@ rb_create_holding() {
 
 # If the new directory is not private, removes it again and describes it in rb_exposed_access. Another user could replace
 # a staged file in such a directory with a link, and so redirect the writes of root.
+# Reads: rb_parent, rb_record
+# Sets: rb_exposed_access, rb_held, rb_holding, rb_staging_prefix
 rb_try_to_create_holding() {
     rb_exposed_access=
     rb_staging_prefix=${rb_parent%/}/.runbook-$rb_run_id.$$.new
@@ -112,6 +123,8 @@ rb_try_to_create_holding() {
 }
 
 # The directory is emptied through its descriptor, so that no other directory can take its place.
+# Reads: rb_held, rb_holding
+# Sets: nothing
 rb_delete_holding() {
     [ -d "$rb_held" ] || return 0
     set +f

@@ -9,8 +9,11 @@
 #   path-N.deleted  "intermediate" or "duplicate//PATH//", if the original was deleted because it held a secret
 # If a write has a work path, that path is EXTRA, and the original has the second name EXTRA.before.
 # A resolved path never contains two adjacent slashes, so "//" can separate names that contain any other bytes.
+# docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
 
 # Sets rb_text to the content of a file, without starting a process.
+# Reads: nothing
+# Sets: rb_text
 rb_read_whole_file() { # file
     rb_text=
     [ -f "$1" ] || return 1
@@ -22,6 +25,8 @@ rb_read_whole_file() { # file
 }
 
 # Reads the record in rb_record. Fails if there is no complete record, in which case the path has not been changed.
+# Reads: rb_record
+# Sets: rb_details, rb_extra, rb_left_version, rb_path, rb_progress, rb_recorded_mount, rb_recorded_parent
 rb_read_path_record() {
     rb_read_whole_file "$rb_record" || return 1
     case $rb_text in *//*//*//*) ;; *) return 1 ;; esac
@@ -52,12 +57,16 @@ rb_find_mount_point() { # details
 }
 
 # Succeeds if the path in the record still leads to the mount on which it was changed.
+# Reads: rb_details, rb_path, rb_recorded_mount
+# Sets: rb_mount_point
 rb_is_on_recorded_mount() {
     rb_find_mount_point "$rb_details"
     [ "${#rb_mount_point}" = "$rb_recorded_mount" ]
 }
 
 # Writes the record for rb_path, and syncs it together with the files that the undo action needs.
+# Reads: rb_path, rb_record
+# Sets: nothing
 rb_write_path_record() { # details extra file...
     rb_find_mount_point "$1"
     rb_recorded_parent=$(stat -c %i:%.9W:%u .)
@@ -69,12 +78,16 @@ rb_write_path_record() { # details extra file...
 
 # Ends the action if an earlier attempt completed it, and undoes an earlier attempt that was interrupted. A completed
 # change is not reported as "already done", because a rollback would then skip it.
+# Reads: rb_keeps_used_directory
+# Sets: rb_record
 rb_begin_path_change() { # record
     rb_record=$rb_run/path-$1
     if rb_read_path_record && [ "$rb_progress" = 'done' ]; then exit 0; fi
     rb_undo_recorded_change
 }
 
+# Reads: rb_record
+# Sets: nothing
 rb_finish_path_change() { # version path-to-sync...
     rb_left_version=$1
     shift
@@ -95,6 +108,8 @@ rb_delete_staged_paths() {
     done
 }
 
+# Reads: rb_held, rb_holding, rb_record, rb_staging_prefix
+# Sets: nothing
 rb_delete_record() {
     [ -z "$rb_staging_prefix" ] || (rb_delete_staged_paths)
     # The record goes first, because it would be misread without the holding directory.

@@ -1,5 +1,6 @@
 # Handles retained originals once no rollback needs them: moves them to the run's directory, deletes those with secrets,
 # and deletes the holding directories of a run that is cleaned up.
+# docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
 
 # Archives holding directories together, or else one by one. Adds those that remain in place to rb_left.
 rb_archive_what_fits() { # record...
@@ -11,6 +12,8 @@ rb_archive_what_fits() { # record...
 }
 
 # Moves holding directories from other file systems to the run's directory.
+# Reads: nothing
+# Sets: rb_holding, rb_record
 rb_archive_holdings() { # record...
     rb_copy=$rb_run/paths.part
     [ ! -e "$rb_copy" ] || rm -rf --one-file-system -- "$rb_copy" || return 1
@@ -113,6 +116,8 @@ rb_delete_duplicate_original() {
 }
 
 # Tidies up after changes that will not be undone. The records are in the order of the changes.
+# Reads: nothing
+# Sets: nothing
 rb_archive_retained_paths() { # record...
     rb_expand_groups "$@"
     find "$rb_run" -maxdepth 1 -name 'upload-*' -type f -delete
@@ -158,6 +163,8 @@ rb_archive_retained_paths() { # record...
 
 # Deletes the holding directories that a run has left on other file systems. Returns 1 at a directory that holds the
 # only copy of another run's data.
+# Reads: nothing
+# Sets: nothing
 rb_remove_holdings() { # run-directory
     set +f
     for rb_record in "$1"/path-*.holding; do

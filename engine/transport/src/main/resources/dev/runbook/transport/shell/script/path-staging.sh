@@ -1,6 +1,9 @@
 # Stages a new file in the holding directory, and installs it with one rename while retaining the original.
+# docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
 
 # Fails in a directory with the append-only attribute, from which not even root could remove a new name again.
+# Reads: rb_parent, rb_path
+# Sets: nothing
 rb_require_removable_names() {
     rb_has_command lsattr || return 0
     rb_text=$(lsattr -d . 2>/dev/null) || return 0
@@ -13,6 +16,8 @@ rb_require_removable_names() {
 # Creates the empty file "new" in the holding directory. The file starts in the destination directory, so that it
 # inherits that directory's group, default ACL and SELinux label. Other users can open it there, so only a file without
 # a requested mode may start with the default mode. Sets rb_staged_mode to the mode that the file must still get.
+# Reads: rb_held, rb_parent, rb_path, rb_staging_prefix
+# Sets: rb_staged_mode
 rb_stage_new_file() { # private|default mode
     rb_require_removable_names
     [ -z "$2" ] || set -- private "$2"
@@ -38,12 +43,17 @@ rb_stage_new_file() { # private|default mode
 
 # Retains rb_path without removing it. Some file systems have no hard links, and only root may link to the files of
 # other users.
+# Reads: rb_held, rb_leaf
+# Sets: nothing
 rb_link_original() {
     ln -P -T -- "$rb_leaf" "$rb_held/original" 2>/dev/null || rb_exists "$rb_held/original" ||
         cp -a -T -- "$rb_leaf" "$rb_held/original"
 }
 
 # Moves the staged file or link to the entry with one rename, and retains what it replaces.
+# Reads: rb_edited_sum, rb_held, rb_keeps_used_directory, rb_leaf, rb_other, rb_other_parent, rb_parent, rb_path,
+#   rb_record, rb_secrecy, rb_work_path
+# Sets: nothing
 rb_install_staged_path() { # secret|public
     rb_change=created
     if rb_exists "$rb_leaf"; then
@@ -78,6 +88,8 @@ rb_retain_concurrent_file() {
 
 # mv refuses to replace a file with a link that leads to it. In a holding directory, that is true of an ordinary link
 # such as "conf -> ../conf". ln replaces the file atomically too, but leaves the old name.
+# Reads: rb_leaf
+# Sets: nothing
 rb_replace_path_with() { # source rename-command...
     rb_replacement=$1
     shift

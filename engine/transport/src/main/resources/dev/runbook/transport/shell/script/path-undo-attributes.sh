@@ -1,7 +1,10 @@
 # Undoes a change of attributes. Later changes by others stay, but a temporary owner keeps no access, and a modified
 # executable does not get its privileges back.
+# docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
 
 # Names the attributes in rb_version.
+# Reads: rb_path, rb_version
+# Sets: nothing
 rb_note_later_attributes() { # consequence
     IFS=: read -r rb_later_mode rb_later_uid rb_later_gid _ <<END
 $rb_version
@@ -9,6 +12,8 @@ END
     rb_send_message note "$rb_path was given mode $rb_later_mode and owner $rb_later_uid:$rb_later_gid after this run had changed it. $1"
 }
 
+# Reads: rb_extra, rb_held, rb_holding, rb_leaf, rb_left_version, rb_parent, rb_path, rb_progress, rb_record
+# Sets: rb_held, rb_holding, rb_staging_prefix
 rb_undo_attributes() { # mode uid gid touch|keep accessed modified identity
     if rb_exists "$rb_leaf"; then
         rb_with_pinned_entry rb_undo_pinned_attributes "$@"
@@ -17,6 +22,8 @@ rb_undo_attributes() { # mode uid gid touch|keep accessed modified identity
     fi
 }
 
+# Reads: rb_extra, rb_held, rb_holding, rb_leaf, rb_left_version, rb_parent, rb_path, rb_pinned, rb_progress, rb_record
+# Sets: rb_held, rb_holding, rb_staging_prefix
 rb_undo_pinned_attributes() { # mode uid gid touch|keep accessed modified identity
     rb_read_version "$rb_pinned"
     if ! rb_has_identity "$rb_pinned" "$7" && ! rb_is_restored_entry "$2"; then

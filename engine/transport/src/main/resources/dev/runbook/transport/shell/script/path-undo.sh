@@ -1,5 +1,8 @@
 # Undoes a path change from its record, and retains the data that other programs have put at the path since the change.
+# docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
 
+# Reads: nothing
+# Sets: nothing
 rb_restore_path() { # record [keep]
     rb_keeps_used_directory=${2:-}
     rb_record=$rb_run/path-$1
@@ -8,6 +11,8 @@ rb_restore_path() { # record [keep]
 }
 
 # Undoes the change in rb_record, however far it got, and deletes its files. May itself be interrupted and repeated.
+# Reads: rb_keeps_used_directory, rb_record
+# Sets: rb_path, rb_record
 rb_undo_recorded_change() {
     [ -e "$rb_record" ] || [ -e "$rb_record.holding" ] || return 0
     rb_find_skip_file
@@ -64,6 +69,8 @@ rb_find_skip_file() {
     rb_skip_file=${rb_record%/*}/path-${rb_skip_file%%-*}.skip
 }
 
+# Reads: rb_record
+# Sets: nothing
 rb_stop_undo() { # cause-and-remedy...
     rb_find_skip_file
     rb_fail "$*, or run \`touch $rb_skip_file\` on the host to leave the path as it is. Then repeat the rollback"
@@ -78,6 +85,8 @@ rb_check_undo() {
 }
 
 # The undo of a later step, such as the removal of a package, may have brought the directory back as a copy.
+# Reads: rb_leaf, rb_left_version, rb_parent, rb_recorded_parent
+# Sets: nothing
 rb_is_restored_directory() {
     [ "$(stat -c %u .)" = "${rb_recorded_parent##*:}" ] && rb_read_version "$rb_leaf" &&
         [ "$rb_version" = "$rb_left_version" ] && ! rb_is_replaceable "$rb_parent"
@@ -163,6 +172,8 @@ rb_undo_directories() {
 
 # Handles a new directory with entries that no step recorded. If a command without an undo has started, the entries may
 # be its results, which stay like its other effects.
+# Reads: rb_keeps_used_directory, rb_leaf, rb_parent, rb_path, rb_record
+# Sets: nothing
 rb_undo_used_directory() {
     if [ -n "${rb_keeps_used_directory:-}" ] && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
         rb_send_message note "the new directory $rb_path was left in place, because it has content that no step recorded"
@@ -181,12 +192,16 @@ rb_remove_empty_directories() { # deepest ancestor-that-stays
 }
 
 # Retains what another program has written at rb_path since the change, because that may be the only copy of its data.
+# Reads: rb_leaf, rb_parent, rb_path, rb_record
+# Sets: nothing
 rb_retain_foreign_data() { # move|link
     if rb_contains_mount "$rb_path"; then rb_fail "cannot restore $rb_path, because a file system is mounted on $rb_item"; fi
     # The subshell protects the variables of the change that is being undone.
     (rb_displace_path "$1")
 }
 
+# Reads: rb_record
+# Sets: rb_record
 rb_choose_displaced_record() {
     rb_count=1
     while rb_exists "$rb_record.displaced-$rb_count.holding" || rb_exists "$rb_record.displaced-$rb_count.files"; do
@@ -196,6 +211,8 @@ rb_choose_displaced_record() {
 }
 
 # Sets rb_displaced to the new location.
+# Reads: rb_leaf, rb_parent, rb_path, rb_record
+# Sets: rb_displaced
 rb_displace_path() { # move|link
     rb_choose_displaced_record
     if [ "$1" = move ]; then rb_try_to_create_holding; else rb_create_holding; fi
