@@ -10,36 +10,36 @@ import java.util.stream.Stream;
 /** The library of shell functions that the generated scripts call. It is sent to every remote shell at startup. */
 public final class ShellLibrary {
     private static final String FUNCTIONS = Stream.of(
-                    "core",
-                    "batch",
-                    "lock",
-                    "commands",
-                    "results",
-                    "journal",
-                    "cleanup",
-                    "entries",
-                    "files",
-                    "path-records",
-                    "path-holdings",
-                    "path-staging",
-                    "path-attributes",
-                    "path-actions",
-                    "path-undo",
-                    "path-undo-attributes",
-                    "path-retention",
-                    "contents",
-                    "trees",
-                    "archives",
-                    "transfer",
-                    "download",
-                    "services",
-                    "reboot",
-                    "probes",
-                    "queries",
-                    "plugins")
+                    "core.sh",
+                    "batch.sh",
+                    "lock.sh",
+                    "commands.sh",
+                    "results.sh",
+                    "journal.sh",
+                    "cleanup.sh",
+                    "entries.sh",
+                    "files.sh",
+                    "path-records.sh",
+                    "path-holdings.sh",
+                    "path-staging.sh",
+                    "path-attributes.sh",
+                    "path-actions.sh",
+                    "path-undo.sh",
+                    "path-undo-attributes.sh",
+                    "path-retention.sh",
+                    "contents.sh",
+                    "trees.sh",
+                    "archives.sh",
+                    "transfer.sh",
+                    "download.sh",
+                    "services.sh",
+                    "reboot.sh",
+                    "probes.sh",
+                    "queries.sh",
+                    "plugins.sh")
             .map(ShellLibrary::loadScript)
             .collect(Collectors.joining("\n"));
-    private static final String START = loadScript("init");
+    private static final String START = loadScript("init.sh");
 
     private ShellLibrary() {}
 
@@ -67,7 +67,7 @@ public final class ShellLibrary {
 
     /** Reads a script without its comment lines, which are a quarter of its size. Directives for ShellCheck stay. */
     private static String loadScript(String name) {
-        return ShellScript.of(ShellLibrary.class, name + ".sh")
+        return ShellScript.of(ShellLibrary.class, name)
                 .readText()
                 .lines()
                 .filter(line -> !line.stripLeading().startsWith("#") || line.contains("# shellcheck "))
