@@ -11,7 +11,6 @@ import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.inventory.source.TextFile;
 import dev.runbook.language.ansible.AnsibleEquivalents;
-import dev.runbook.language.expression.ExpressionErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,12 +165,10 @@ final class RunbookFiles {
                     yield Optional.of(new Mapping(
                             file.position(), List.of(new MappingEntry(file.withText(AnsibleContent.PLAYBOOK), file))));
                 }
-                var former = document.root().flatMap(ExpressionErrors::findFormerSyntax);
-                former.ifPresentOrElse(problems, () -> document.problems().forEach(problems));
+                document.problems().forEach(problems);
                 // Without quotes, YAML reads {{ x }} as a mapping, which would cause a second error.
-                yield former.isPresent()
-                                || document.problems().stream()
-                                        .anyMatch(problem -> problem.code().equals("yaml-key"))
+                yield document.problems().stream()
+                                .anyMatch(problem -> problem.code().equals("yaml-key"))
                         ? Optional.empty()
                         : document.root().flatMap(this::checkStructure);
             }

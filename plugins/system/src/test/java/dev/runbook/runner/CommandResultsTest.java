@@ -430,7 +430,6 @@ class CommandResultsTest extends LocalShellsTestBase {
         invalid-value    | steps: [{file: {path: /tmp/x, state: link}}]
         invalid-value    | steps: [{wait-for: {url: "https://user:password@127.0.0.1/"}}]
         wrong-file-type  | steps: [{hosts: a, file: {path: DIR/runbook.yml, state: link, src: x}}]
-        former-syntax    | steps: [{debug: "${{ inputs.token }}", when: "a && b"}, {debug: "${{ host.name }}"}]
         unknown-variable | steps: [{hosts: a, debug: x, when: "{{ x }}"}]
         unknown-variable | steps: [{hosts: a, id: c, command: {argv: [id], read_only: true}}, {hosts: a, debug: "{{ steps.c.code }} {{ x }}"}]
         wrong-type       | steps: [{hosts: a, debug: x, when: expected}]

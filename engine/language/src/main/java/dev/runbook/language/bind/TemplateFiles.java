@@ -4,7 +4,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.formats.yaml.YamlDocument;
 import dev.runbook.inventory.source.TextFile;
-import dev.runbook.language.expression.ExpressionErrors;
 import dev.runbook.language.expression.ExpressionTemplateParser;
 import dev.runbook.language.expression.Template;
 import java.nio.file.Path;
@@ -20,16 +19,8 @@ record TemplateFiles(SourcePosition position, ExpressionTemplateParser parser, i
     /** Parses a template file. Returns empty after reporting an error. */
     Optional<Template> parse(Path path, Consumer<Problem> problems) {
         return switch (TextFile.read(path, path.toString())) {
-            case TextFile.FileContents(var name, var content) -> {
-                var text = YamlDocument.createStringScalar(name, content);
-                var former = ExpressionErrors.findFormerSyntax(text);
-                // A .j2 file has always been Jinja.
-                if (former.isPresent() && !name.endsWith(".j2")) {
-                    problems.accept(former.get());
-                    yield Optional.empty();
-                }
-                yield parser.withProblems(problems).parseFile(text, step);
-            }
+            case TextFile.FileContents(var name, var content) ->
+                parser.withProblems(problems).parseFile(YamlDocument.createStringScalar(name, content), step);
             case TextFile.UnreadableFile(var problem) -> {
                 problems.accept(Problem.at(
                         position,

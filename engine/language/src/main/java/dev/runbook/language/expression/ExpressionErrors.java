@@ -4,44 +4,13 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.text.SpellingSuggester;
-import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.inventory.SecretResolver;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Creates the error messages for expressions. */
 public final class ExpressionErrors {
-    /** Matches a raw block or a pair of braces. The first group is a dollar sign before the braces. */
-    private static final Pattern BRACES =
-            Pattern.compile("(?s)\\{%[-+]?\\s*raw\\b.*?(?:endraw|\\z)|(\\$)?\\{\\{(.*?)(?:}}|\\z)");
-
-    private static final Pattern FORMER_NAME =
-            Pattern.compile("(?<![\\w.])(?:(?:inputs|steps|probes|vars|host|run)[.\\[]|(?:item|groups|hostvars)\\b)");
-
     private ExpressionErrors() {}
-
-    /**
-     * Returns one error if a file is written in the syntax of earlier builds, which would now put a dollar sign before
-     * each value. A dollar sign before a plain variable, as in a shell script, is ordinary Jinja.
-     */
-    public static Optional<Problem> findFormerSyntax(YamlValue file) {
-        return file.streamScalars()
-                .filter(YamlValue.Scalar::isTemplate)
-                .flatMap(scalar -> BRACES.matcher(scalar.text())
-                        .results()
-                        .filter(braces -> braces.group(1) != null
-                                && FORMER_NAME.matcher(braces.group(2)).find())
-                        .map(braces -> scalar.positionOf(braces.start(), 3)))
-                .findFirst()
-                .map(position -> Problem.at(
-                        position,
-                        "former-syntax",
-                        "this file uses ${{ }}, but expressions are now Jinja",
-                        "write \"{{ inputs.NAME }}\" in quotes and without the dollar sign, NAME for vars.NAME, and"
-                                + " inventory_hostname for host.name. To print a dollar sign before a value, write"
-                                + " {{ '$' ~ item }}"));
-    }
 
     /** Returns the error for a secret that is used in a plain-text parameter, a condition or a variable. */
     public static Problem createSecretMisuseProblem(SourcePosition position) {

@@ -1,1 +1,0 @@
-all: {hosts: {cp1: {name: PATH}}}
