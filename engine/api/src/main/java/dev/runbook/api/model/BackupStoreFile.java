@@ -7,8 +7,7 @@ import java.util.Optional;
  *
  * @param store the URL of the store
  * @param object the object name in the store
- * @param downloaded whether the controller has a local copy to send to hosts that cannot reach the store. Defaults to
- *     true in run journals that were written before this field existed.
+ * @param downloaded whether the controller has a local copy to send to hosts that cannot reach the store
  */
 public record BackupStoreFile(String store, String object, Optional<Boolean> downloaded) {
     /** Returns whether hosts must download the file from the backup store, because there is no local copy. */

@@ -110,8 +110,7 @@ public final class JournalCodec {
 
     /** Checks the format number before any stored name is interpreted, because the names depend on the format. */
     private static void requireCurrentFormat(JsonNode first) throws UnsupportedJournalException {
-        // The start record of format 1 has an epoch but no format field.
-        int format = first.path("format").asInt(first.has("epoch") ? 1 : RunEvent.FORMAT);
+        int format = first.path("format").asInt(RunEvent.FORMAT);
         if (format != RunEvent.FORMAT) {
             throw UnsupportedJournalException.forFormat(format);
         }

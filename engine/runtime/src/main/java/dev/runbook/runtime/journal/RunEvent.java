@@ -10,7 +10,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,7 +19,7 @@ import java.util.function.Predicate;
 public sealed interface RunEvent {
     /**
      * The journal format that this version reads and writes. Increment it when a stored name is removed or changes its
-     * meaning. In every format except 1, the first record has the number in its {@code format} field.
+     * meaning. The first record has the number in its {@code format} field.
      */
     int FORMAT = 4;
 
@@ -32,7 +31,7 @@ public sealed interface RunEvent {
      * @param format the journal format, see {@link #FORMAT}
      * @param call the arguments that a later command needs to reach the same hosts, without secrets
      * @param epoch the fencing token, which starts at 1 and increases each time another process takes over the run
-     * @param controller the user and machine that execute the run, or empty in journals from earlier versions
+     * @param controller the user and machine that execute the run
      */
     @StoredName("run.began")
     record RunBegan(
@@ -110,10 +109,7 @@ public sealed interface RunEvent {
         public RunInvocation {
             inventories = List.copyOf(inventories);
             inputs = Map.copyOf(inputs);
-            // The includedSha256 field is missing in journals that were written by versions without support for
-            // included files.
-            includedSha256 =
-                    Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(includedSha256, Map.of())));
+            includedSha256 = Collections.unmodifiableMap(new TreeMap<>(includedSha256));
         }
 
         /** Returns the SHA-256 hashes of the runbook and its included files, keyed by path, with the runbook first. */

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  *
  * @param steps the steps started so far, by index
  * @param finished the indexes of the steps that every host has finished
- * @param plan the plan, or empty if the run stopped before the plan was written or an earlier version wrote the journal
+ * @param plan the plan, or empty if the run stopped before the plan was written
  * @param cause the reason for the rollback
  * @param attempt identifies the current attempt. It starts at 1 and increases when the run is retried from a
  *     checkpoint.

@@ -161,8 +161,6 @@ public class JournalTest {
         var began = JournalCodec.encodeRecord(sampleEvents().getFirst()).substring(9);
         var format = "\"format\":" + RunEvent.FORMAT + ",";
         var reasons = Map.of(
-                began.replace(format, ""),
-                "an older version of runbook (format 1;",
                 began.replace(format, "\"format\":2,").replace("run.began", "RunBegan"),
                 "an older version of runbook (format 2;",
                 began.replace(format, "\"format\":99,"),

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -209,27 +208,6 @@ public abstract class ShellNodeContractTest extends ShellJournalContract {
                         .getLast())
                 .isInstanceOf(ActionResult.UnknownOutcomeResult.class);
         TestWaits.waitUntil(() -> !isRunning("program"));
-    }
-
-    /**
-     * Simulates an older version of runbook, which stored the command's own PID instead of the PID of a wrapper
-     * process.
-     */
-    @Test
-    void terminatesCommandStartedByOlderVersionOnTakeover() throws Exception {
-        var left = new ProcessBuilder("sleep", "60").start();
-        try {
-            var stat = Files.readString(Path.of("/proc/" + left.pid() + "/stat"));
-            var started = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[19];
-            Files.writeString(
-                    temporary.resolve("state/runs/" + RUN + "/running"), "7 " + left.pid() + " " + started + "\n");
-            try (var newer = openAnother()) {
-                newer.acquireLock(claim(2, "you@there"));
-            }
-            assertThat(left.waitFor(15, TimeUnit.SECONDS)).isTrue();
-        } finally {
-            left.destroy();
-        }
     }
 
     /** Returns whether the process whose PID is stored in the file is still running. */

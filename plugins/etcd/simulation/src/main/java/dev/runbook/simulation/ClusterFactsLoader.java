@@ -70,12 +70,7 @@ final class ClusterFactsLoader {
     private static void setUpDataDirectory(SimulatedControlPlane host, ManifestDirectory directory) {
         host.tree.createDefaultDirectory(directory.path());
         directory.manifests().forEach(file -> host.tree.createEntry(file.path(), file.text(), file.attributes()));
-        directory.otherFiles().forEach(name -> {
-            host.tree.createEntry(directory.path() + "/" + name, "", PUBLIC_FILE);
-            // Facts files from earlier versions of runbook omit the content of a manifest if its file name is not one
-            // that kubeadm uses.
-            host.services.setManifestPath(name.replaceFirst("\\..*", ""), directory.path() + "/" + name);
-        });
+        directory.otherFiles().forEach(name -> host.tree.createEntry(directory.path() + "/" + name, "", PUBLIC_FILE));
         directory
                 .groupByComponent()
                 .forEach((component, file) -> host.services.setManifestPath(component, file.path()));

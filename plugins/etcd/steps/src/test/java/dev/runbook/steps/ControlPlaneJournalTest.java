@@ -34,7 +34,7 @@ class ControlPlaneJournalTest extends JournalTest {
 
     /**
      * Checks that the journal format does not change, because later versions of runbook must read existing journals. If
-     * the format has to change, add support for reading the old format.
+     * the format has to change, increment its number.
      */
     @Test
     void keepsJournalFormatStable() throws IOException {

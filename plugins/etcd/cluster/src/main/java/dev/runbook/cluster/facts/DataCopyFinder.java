@@ -105,7 +105,7 @@ record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
                     .filter(plan -> RunOwnershipTransfer.hasInterruptedMember(plan, node.name(), journal))
                     .isPresent();
         } catch (IOException e) {
-            // An older version of runbook wrote the plan, and only that version could continue the run.
+            // The plan is damaged or has an unknown format, so this version cannot continue the run.
             return false;
         }
     }

@@ -20,12 +20,11 @@ import java.util.Optional;
  * @param containers the containers running in the kubelet's runtime, or an empty list if there is no runtime
  * @param member the etcd member configured on this host, if any
  * @param problems the facts that could not be read, with the reasons
- * @param start the prerequisites for restarting the host's components, or empty if they were not checked, as in facts
- *     recorded by an earlier version
+ * @param start the prerequisites for restarting the host's components, or empty if they were not checked
  * @param surviving the member data found on the host, or empty if it was not read because a member has a leader
  * @param encryption the API server's encryption configuration, if it encrypts objects at rest
- * @param paths the paths that a plan may change and that are symbolic links or cannot be modified. Empty in facts
- *     recorded by an earlier version.
+ * @param paths the paths that a plan may change and that are symbolic links or cannot be modified. Empty if they were
+ *     not checked.
  * @param apiServer the host's API server with its effective flags, see {@link ApiServerFacts#of}
  */
 public record HostFacts(

@@ -13,7 +13,7 @@ public sealed interface MemberStatusResult {
      * @param leaderId the leader's ID, or empty if the member has no leader
      * @param apiServers the addresses under /registry/masterleases/, which identify every API server that wrote to the
      *     cluster in the last few seconds
-     * @param database the database size, which is empty in facts recorded by an earlier version
+     * @param database the database size, or empty if it is unknown, as in a simulated scenario
      */
     @StoredName("status.reachable")
     record ReachableMemberStatus(

@@ -24,7 +24,7 @@ final class ApiServerChecks {
                 .filter(address -> servers.stream().noneMatch(server -> server.hasAddress(address)))
                 .toList();
         // Tolerate one unidentified API server lease for each host whose addresses are unknown. Addresses are unknown
-        // if the host is unreachable, or if its facts were recorded by an older version of runbook. A lease remains for
+        // if the host is unreachable, or if neither its flags nor its facts contain an address. A lease remains for
         // 15 s after its API server stops, or indefinitely if etcd has no quorum.
         var withoutAddress = servers.stream()
                 .filter(server -> server.resolveAddresses().isEmpty())
@@ -70,8 +70,7 @@ final class ApiServerChecks {
                                         + ", but runbook cannot stop it, because it is not managed by a known"
                                         + " static pod manifest or systemd unit",
                                 "stop the API server with the tool that started it, and start it again after"
-                                        + " the restore. A facts file from an earlier version of runbook can also"
-                                        + " cause this error; recreate such a file with `runbook facts`"));
+                                        + " the restore"));
     }
 
     private static Problem createNotStoppedProblem(HostFacts host, String summary, String hint) {

@@ -92,11 +92,8 @@ class UnreachableMembersTest {
                 .containsOnly("member-query-failed");
     }
 
-    /**
-     * Facts files that earlier versions of runbook wrote contain only the error message, without the error category.
-     */
     @Test
-    void infersErrorCategoryFromErrorMessageInOlderFactsFile() throws IOException {
+    void reportsMissingSafetySnapshotWhenNoMemberCanBeQueried() throws IOException {
         var facts = editAllHosts(
                 STACKED,
                 FactEdits.editMember(member -> FactEdits.copy(
