@@ -21,7 +21,6 @@ import dev.runbook.language.bind.StepInvocation;
 import dev.runbook.language.bind.StepParameterBinder;
 import dev.runbook.language.expression.ExpressionErrors;
 import dev.runbook.language.expression.Template;
-import dev.runbook.language.lint.LintRuleSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -173,8 +172,8 @@ record StepParser(
 
     private StepConditions declareConditions(StepType<?> type, RawStepParameter parameters) {
         var conditions = type.declarePreAndPostconditions(parameters);
-        for (var rules : catalog.extensions(LintRuleSet.class)) {
-            conditions = rules.adjustConditions(type, parameters, conditions);
+        for (var adjuster : catalog.extensions(ConditionAdjuster.class)) {
+            conditions = adjuster.adjustConditions(type, parameters, conditions);
         }
         return conditions;
     }

@@ -3,8 +3,8 @@ package dev.runbook.reports;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.StepType;
+import dev.runbook.formats.text.EnumNames;
 import dev.runbook.language.bind.ParameterSchemaFactory;
-import dev.runbook.reports.json.JsonLinesWriter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -75,7 +75,7 @@ public final class StepDocGenerator {
         var plain = (Class<?>) type;
         if (plain.isEnum()) {
             return Arrays.stream(plain.getEnumConstants())
-                    .map(constant -> "`" + JsonLinesWriter.toKebabCase((Enum<?>) constant) + "`")
+                    .map(constant -> "`" + EnumNames.toKebabCase((Enum<?>) constant) + "`")
                     .collect(Collectors.joining(" or "));
         }
         return switch (plain.getSimpleName()) {

@@ -1,6 +1,5 @@
 package dev.runbook.api.model;
 
-import dev.runbook.api.action.HostQuery;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A host's response to a {@link HostQuery}. */
+/** A host's response to a {@code HostQuery}. */
 public sealed interface HostQueryResult {
     /**
      * The user that runs commands on a host, the host's name, and the host's time when it was queried.

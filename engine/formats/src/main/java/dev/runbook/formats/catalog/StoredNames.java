@@ -1,10 +1,12 @@
 package dev.runbook.formats.catalog;
 
 import dev.runbook.api.model.StoredName;
+import dev.runbook.api.step.Plugin;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Converts between types and their {@link StoredName}s. */
@@ -44,8 +46,22 @@ public final class StoredNames {
         REGISTERED.put(of(type), type);
     }
 
-    /** Returns the plugin's record with a stored name, or empty if no catalog has loaded such a record. */
+    /** Returns the record with a stored name, or empty if neither a catalog nor the class path has its plugin. */
     public static Optional<Class<?>> find(String name) {
+        if (!REGISTERED.containsKey(name)) {
+            // A command that only reads journals has not loaded the plugins yet.
+            registerPluginsOnClassPath();
+        }
         return Optional.ofNullable(REGISTERED.get(name));
+    }
+
+    private static void registerPluginsOnClassPath() {
+        for (Plugin plugin : ServiceLoader.load(Plugin.class, Plugin.class.getClassLoader())) {
+            for (Class<?> listed : plugin.storedTypes()) {
+                for (Class<?> type : listImplementations(listed)) {
+                    REGISTERED.putIfAbsent(of(type), type);
+                }
+            }
+        }
     }
 }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.api.step.StepExecutionRole;
-import dev.runbook.formats.catalog.Catalog;
 import dev.runbook.formats.catalog.StoredNames;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.StreamReadFeature;
@@ -62,8 +61,6 @@ public final class JsonRecordMapper {
                 String kind,
                 TypeIdResolver resolver,
                 String message) {
-            // A command that only reads journals has not loaded the plugins yet.
-            var _ = Catalog.installed();
             return StoredNames.find(kind)
                     .filter(expected::isTypeOrSuperTypeOf)
                     .map(context::constructType)

@@ -1,8 +1,5 @@
 package dev.runbook.language.lint;
 
-import dev.runbook.api.step.RawStepParameter;
-import dev.runbook.api.step.StepConditions;
-import dev.runbook.api.step.StepType;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -23,13 +20,5 @@ public interface LintRuleSet {
     /** Returns whether a required step may select no host, because the inventory declares that there is none for the step. */
     default boolean canSelectNoHost(LintScope scope, LintTargetStep step) {
         return false;
-    }
-
-    /**
-     * Amends the conditions of another plugin's step, given those that its type and earlier rule sets have declared. For
-     * example, the plugin for a database can report that a {@code service} step stops the database.
-     */
-    default StepConditions adjustConditions(StepType<?> type, RawStepParameter parameters, StepConditions declared) {
-        return declared;
     }
 }

@@ -1,6 +1,7 @@
 package dev.runbook.reports.json;
 
 import dev.runbook.formats.json.JsonRecordMapper;
+import dev.runbook.formats.text.EnumNames;
 import java.util.Locale;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.SerializationContext;
@@ -38,10 +39,6 @@ public final class JsonLinesWriter {
         return line.getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
     }
 
-    public static String toKebabCase(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
     @SuppressWarnings("rawtypes") // serializers are found by the raw class
     private static final class KebabCaseEnumSerializer extends StdSerializer<Enum> {
         KebabCaseEnumSerializer() {
@@ -50,7 +47,7 @@ public final class JsonLinesWriter {
 
         @Override
         public void serialize(Enum value, JsonGenerator generator, SerializationContext context) {
-            generator.writeString(toKebabCase(value));
+            generator.writeString(EnumNames.toKebabCase(value));
         }
     }
 }

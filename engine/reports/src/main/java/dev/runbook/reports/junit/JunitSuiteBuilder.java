@@ -2,12 +2,12 @@ package dev.runbook.reports.junit;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.formats.text.CountFormatter;
+import dev.runbook.formats.text.EnumNames;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.formats.text.ProblemFormatter;
 import dev.runbook.reports.CliCommandResults;
 import dev.runbook.reports.FailureFormatter;
 import dev.runbook.reports.StepResult;
-import dev.runbook.reports.json.JsonLinesWriter;
 import dev.runbook.reports.json.RunJsonOutputMapper;
 import dev.runbook.reports.junit.JunitSuite.TestCase;
 import dev.runbook.reports.junit.JunitSuite.TestResult;
@@ -181,7 +181,7 @@ public record JunitSuiteBuilder(CliCommandResults findings) {
                 ? new TestResult.PassedResult()
                 : new TestResult.FailedResult(
                         FailureFormatter.describeOutcome(outcome, findings.events()),
-                        JsonLinesWriter.toKebabCase(RunJsonOutputMapper.toRunStatus(outcome)),
+                        EnumNames.toKebabCase(RunJsonOutputMapper.toRunStatus(outcome)),
                         text);
         return new TestCase(findings.subject(), "the run succeeds", findings.duration(), result);
     }

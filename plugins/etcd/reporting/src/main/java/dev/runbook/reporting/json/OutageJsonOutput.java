@@ -1,9 +1,9 @@
 package dev.runbook.reporting.json;
 
 import dev.runbook.api.step.Doc;
+import dev.runbook.formats.text.EnumNames;
 import dev.runbook.reporting.downtime.ApiDowntimePhase;
 import dev.runbook.reporting.downtime.EstimatedApiDowntime;
-import dev.runbook.reports.json.JsonLinesWriter;
 import dev.runbook.reports.json.JsonOutputMapper;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +46,7 @@ public sealed interface OutageJsonOutput extends EtcdJsonOutput {
     private static List<OutagePhase> toDowntimePhaseJsonRecords(Map<ApiDowntimePhase, Duration> phases) {
         return phases.entrySet().stream()
                 .map(phase -> new OutagePhase(
-                        JsonLinesWriter.toKebabCase(phase.getKey()), JsonOutputMapper.toSeconds(phase.getValue())))
+                        EnumNames.toKebabCase(phase.getKey()), JsonOutputMapper.toSeconds(phase.getValue())))
                 .toList();
     }
 }

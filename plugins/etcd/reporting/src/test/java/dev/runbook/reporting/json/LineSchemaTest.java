@@ -7,6 +7,7 @@ import dev.runbook.RecordArbitraries;
 import dev.runbook.RecordSchema;
 import dev.runbook.api.step.Doc;
 import dev.runbook.cluster.factsfile.FactsFile;
+import dev.runbook.formats.text.EnumNames;
 import dev.runbook.reports.json.JsonLinesWriter;
 import dev.runbook.reports.json.JsonOutputRecord;
 import dev.runbook.reports.json.LineSchema;
@@ -47,7 +48,7 @@ class LineSchemaTest {
     @Test
     void keepsSchemaInSyncWithRecords() throws IOException {
         var mapper = new JsonMapper();
-        var records = new RecordSchema(JsonLinesWriter::toKebabCase);
+        var records = new RecordSchema(EnumNames::toKebabCase);
         var schema = mapper.createObjectNode();
         schema.put("$schema", "https://json-schema.org/draft/2020-12/schema");
         schema.put("title", "One line of runbook --json");
@@ -120,7 +121,7 @@ class LineSchemaTest {
                 .map(Doc::value);
         if (component.getType().isEnum()) {
             var words = Arrays.stream(component.getType().getEnumConstants())
-                    .map(word -> "`" + JsonLinesWriter.toKebabCase((Enum<?>) word) + "`")
+                    .map(word -> "`" + EnumNames.toKebabCase((Enum<?>) word) + "`")
                     .toList();
             return doc.map(text -> text + " ").orElse("") + "One of " + String.join(", ", words) + ".";
         }

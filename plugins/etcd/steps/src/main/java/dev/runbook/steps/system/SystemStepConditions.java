@@ -6,7 +6,7 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.LintableParameter;
 import dev.runbook.api.step.StepType;
 import dev.runbook.controlplane.model.ControlPlaneParameter;
-import dev.runbook.language.lint.LintRuleSet;
+import dev.runbook.language.ConditionAdjuster;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ControlPlaneStepConditions;
 import dev.runbook.system.CommandStep;
@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Tells the linter what a {@code service} or {@code command} step does to the control plane. */
-public final class SystemStepConditions implements LintRuleSet {
+public final class SystemStepConditions implements ConditionAdjuster {
     /** Matches common command lines that interrupt etcd or an API server. The pattern is not exhaustive. */
     private static final Pattern RESTART =
             Pattern.compile("\\b(systemctl[^;&|]* ([a-z-]*restart|stop|kill)|p?kill(all)?)"
