@@ -16,9 +16,25 @@
     </license>
   </licenses>
 
+  <!-- A module may depend only on the modules above it. See docs/architecture.md. -->
   <modules>
-    <module>engine</module>
-    <module>plugins</module>
+    <module>engine/api</module>
+    <module>engine/formats</module>
+    <module>engine/crypto</module>
+    <module>engine/jinja</module>
+    <module>engine/language</module>
+    <module>engine/transport</module>
+    <module>engine/runtime</module>
+    <module>engine/controller</module>
+    <module>engine/testkit</module>
+    <module>plugins/system</module>
+    <module>plugins/example</module>
+    <module>plugins/etcd/core</module>
+    <module>plugins/etcd/cluster</module>
+    <module>plugins/etcd/backup</module>
+    <module>plugins/etcd/operations</module>
+    <module>plugins/etcd/objects</module>
+    <module>plugins/etcd/doctor</module>
     <module>fleet</module>
     <module>src</module>
     <module>demo</module>
@@ -38,6 +54,8 @@
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvm>
     <!-- The number of test classes that run in parallel. Many tests wait for external processes. -->
     <test.parallelism>2</test.parallelism>
+    <!-- A module builds a test jar only if the tests of other modules use its fixtures. -->
+    <test.jar.skip>true</test.jar.skip>
     <!-- The profile "coverage" sets this property to the options of its agent. -->
     <argLine/>
 
@@ -321,17 +339,17 @@
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
-        <artifactId>runbook-inventory</artifactId>
+        <artifactId>runbook-crypto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.runbook</groupId>
+        <artifactId>runbook-jinja</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
         <artifactId>runbook-language</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-playbooks</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -346,17 +364,7 @@
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
-        <artifactId>runbook-simulator</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-reports</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-runner</artifactId>
+        <artifactId>runbook-controller</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -371,22 +379,7 @@
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd-controlplane</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd-backup</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd-objects</artifactId>
+        <artifactId>runbook-etcd-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -396,27 +389,22 @@
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd-steps</artifactId>
+        <artifactId>runbook-etcd-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.runbook</groupId>
+        <artifactId>runbook-etcd-operations</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.runbook</groupId>
+        <artifactId>runbook-etcd-objects</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
         <artifactId>runbook-etcd-doctor</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd-simulation</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd-reporting</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd-recovery</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -450,43 +438,19 @@
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
-        <artifactId>runbook-reports</artifactId>
+        <artifactId>runbook-controller</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
-        <artifactId>runbook-runner</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd-controlplane</artifactId>
+        <artifactId>runbook-etcd-core</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>dev.runbook</groupId>
         <artifactId>runbook-etcd-cluster</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd-steps</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-      </dependency>
-      <dependency>
-        <groupId>dev.runbook</groupId>
-        <artifactId>runbook-etcd-simulation</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -537,6 +501,7 @@
                 <goal>test-jar</goal>
               </goals>
               <configuration>
+                <skip>${test.jar.skip}</skip>
                 <excludes>
                   <!-- A plugin that the tests of one module declare must not affect other modules. -->
                   <exclude>META-INF/services/**</exclude>
@@ -650,6 +615,45 @@
 
   <profiles>
     <profile>
+      <!-- Applies to the modules in engine/, which are the siblings of api. -->
+      <id>engine</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../api/src/main/java/dev/runbook/api</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>no-plugins</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <bannedDependencies>
+                      <message>The engine and its tests must not depend on a plugin.</message>
+                      <excludes>
+                        <exclude>dev.runbook:runbook-etcd*</exclude>
+                        <exclude>dev.runbook:runbook-system</exclude>
+                        <exclude>dev.runbook:runbook-example</exclude>
+                        <exclude>io.etcd</exclude>
+                        <exclude>io.fabric8</exclude>
+                      </excludes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Every module declares its test dependencies in this profile, so that ./runbook does not download them. -->
       <id>tests</id>
       <activation>
@@ -700,6 +704,16 @@
             <executions>
               <execution>
                 <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-jar</id>
                 <phase>none</phase>
               </execution>
             </executions>

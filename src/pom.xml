@@ -11,6 +11,10 @@
   <artifactId>runbook-cli</artifactId>
   <name>runbook: command line</name>
 
+  <properties>
+    <test.jar.skip>false</test.jar.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>
@@ -18,11 +22,7 @@
     </dependency>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-simulation</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-recovery</artifactId>
+      <artifactId>runbook-etcd-doctor</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -28,7 +28,11 @@
     </dependency>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-inventory</artifactId>
+      <artifactId>runbook-crypto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.runbook</groupId>
+      <artifactId>runbook-jinja</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.runbook</groupId>
@@ -44,15 +48,7 @@
     </dependency>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-simulator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.runbook</groupId>
-      <artifactId>runbook-reports</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.runbook</groupId>
-      <artifactId>runbook-runner</artifactId>
+      <artifactId>runbook-controller</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.runbook</groupId>
@@ -60,19 +56,7 @@
     </dependency>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-controlplane</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-backup</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-objects</artifactId>
+      <artifactId>runbook-etcd-core</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.runbook</groupId>
@@ -80,23 +64,19 @@
     </dependency>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-steps</artifactId>
+      <artifactId>runbook-etcd-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.runbook</groupId>
+      <artifactId>runbook-etcd-operations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.runbook</groupId>
+      <artifactId>runbook-etcd-objects</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.runbook</groupId>
       <artifactId>runbook-etcd-doctor</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-simulation</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-reporting</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-recovery</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.runbook</groupId>

@@ -5,12 +5,17 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.runbook</groupId>
-    <artifactId>runbook-engine</artifactId>
+    <artifactId>runbook</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>runbook-api</artifactId>
   <name>runbook: api</name>
   <description>The API for step authors: step types, actions, probes, facts and problems.</description>
+
+  <properties>
+    <test.jar.skip>false</test.jar.skip>
+  </properties>
 
   <profiles>
     <profile>

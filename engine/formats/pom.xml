@@ -5,12 +5,13 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.runbook</groupId>
-    <artifactId>runbook-engine</artifactId>
+    <artifactId>runbook</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>runbook-formats</artifactId>
   <name>runbook: formats</name>
-  <description>Readers and writers for YAML, JSON, Jinja, age, zstd and SSH signatures.</description>
+  <description>Readers and writers for YAML, JSON, SSH configuration, private files and the text of messages.</description>
 
   <dependencies>
     <dependency>
@@ -18,36 +19,8 @@
       <artifactId>runbook-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-framework</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-x25519</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.hierynomus</groupId>
-      <artifactId>sshj</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>commons-io</groupId>
-      <artifactId>commons-io</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.airlift</groupId>
-      <artifactId>aircompressor-v3</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-text</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.dataformat</groupId>
@@ -64,12 +37,6 @@
         </property>
       </activation>
       <dependencies>
-        <dependency>
-          <groupId>dev.runbook</groupId>
-          <artifactId>runbook-api</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
         <dependency>
           <groupId>net.jqwik</groupId>
           <artifactId>jqwik</artifactId>

@@ -5,17 +5,50 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.runbook</groupId>
-    <artifactId>runbook-engine</artifactId>
+    <artifactId>runbook</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>runbook-language</artifactId>
   <name>runbook: language</name>
-  <description>The runbook language: loading, expressions, lint rules and JSON Schemas.</description>
+  <description>Loads and checks runbooks, Ansible playbooks and inventories.</description>
+
+  <properties>
+    <test.jar.skip>false</test.jar.skip>
+  </properties>
 
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-inventory</artifactId>
+      <artifactId>runbook-crypto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.runbook</groupId>
+      <artifactId>runbook-jinja</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.runbook</groupId>
+          <artifactId>runbook-api</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>net.jqwik</groupId>
+          <artifactId>jqwik</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -5,12 +5,17 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.runbook</groupId>
-    <artifactId>runbook-engine</artifactId>
+    <artifactId>runbook</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>runbook-runtime</artifactId>
   <name>runbook: runtime</name>
-  <description>Plans a runbook, executes the plan with a journal, and rolls it back.</description>
+  <description>Plans one run, executes the plan with a journal on real or simulated hosts, and rolls it back.</description>
+
+  <properties>
+    <test.jar.skip>false</test.jar.skip>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -36,6 +41,12 @@
         </property>
       </activation>
       <dependencies>
+        <dependency>
+          <groupId>dev.runbook</groupId>
+          <artifactId>runbook-api</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
         <dependency>
           <groupId>dev.runbook</groupId>
           <artifactId>runbook-transport</artifactId>

@@ -5,8 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.runbook</groupId>
-    <artifactId>runbook-engine</artifactId>
+    <artifactId>runbook</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>runbook-testkit</artifactId>
   <name>runbook: testkit</name>
@@ -15,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-runner</artifactId>
+      <artifactId>runbook-controller</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -5,17 +5,26 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.runbook</groupId>
-    <artifactId>runbook-engine</artifactId>
+    <artifactId>runbook</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>runbook-transport</artifactId>
   <name>runbook: transport</name>
   <description>Executes actions on a host through a shell, over SSH or locally.</description>
 
+  <properties>
+    <test.jar.skip>false</test.jar.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-formats</artifactId>
+      <artifactId>runbook-crypto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.runbook</groupId>
+      <artifactId>runbook-jinja</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>

@@ -5,8 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.runbook</groupId>
-    <artifactId>runbook-plugins</artifactId>
+    <artifactId>runbook</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>runbook-example</artifactId>
   <name>runbook: example</name>

@@ -5,9 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.runbook</groupId>
-    <artifactId>runbook-plugins</artifactId>
+    <artifactId>runbook</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>runbook-etcd-backup</artifactId>
   <name>runbook: etcd backup</name>
@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-controlplane</artifactId>
+      <artifactId>runbook-etcd-cluster</artifactId>
     </dependency>
     <dependency>
       <!-- Use the JDK's HTTP client for S3. The SDK's other clients would add 6 MB. -->
@@ -132,7 +132,7 @@
         </dependency>
         <dependency>
           <groupId>dev.runbook</groupId>
-          <artifactId>runbook-etcd</artifactId>
+          <artifactId>runbook-etcd-core</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

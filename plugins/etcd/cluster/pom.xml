@@ -5,18 +5,30 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.runbook</groupId>
-    <artifactId>runbook-plugins</artifactId>
+    <artifactId>runbook</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>runbook-etcd-cluster</artifactId>
   <name>runbook: etcd cluster</name>
-  <description>Gathers facts about a control plane, checks its health, and discovers its hosts.</description>
+  <description>The facts of a control plane, the steps that stop, start and verify it, its availability and its simulation.</description>
+
+  <properties>
+    <test.jar.skip>false</test.jar.skip>
+  </properties>
 
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-backup</artifactId>
+      <artifactId>runbook-controller</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.runbook</groupId>
+      <artifactId>runbook-system</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.runbook</groupId>
+      <artifactId>runbook-etcd-core</artifactId>
     </dependency>
   </dependencies>
 
@@ -43,13 +55,7 @@
         </dependency>
         <dependency>
           <groupId>dev.runbook</groupId>
-          <artifactId>runbook-etcd</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>dev.runbook</groupId>
-          <artifactId>runbook-etcd-controlplane</artifactId>
+          <artifactId>runbook-etcd-core</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

@@ -5,13 +5,17 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.runbook</groupId>
-    <artifactId>runbook-plugins</artifactId>
+    <artifactId>runbook</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
-  <artifactId>runbook-etcd</artifactId>
-  <name>runbook: etcd</name>
+  <artifactId>runbook-etcd-core</artifactId>
+  <name>runbook: etcd core</name>
   <description>The file formats of etcd and Kubernetes, and a read-only etcd client.</description>
+
+  <properties>
+    <test.jar.skip>false</test.jar.skip>
+  </properties>
 
   <dependencies>
     <dependency>

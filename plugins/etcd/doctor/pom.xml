@@ -5,9 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.runbook</groupId>
-    <artifactId>runbook-plugins</artifactId>
+    <artifactId>runbook</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>runbook-etcd-doctor</artifactId>
   <name>runbook: etcd doctor</name>
@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>
-      <artifactId>runbook-etcd-steps</artifactId>
+      <artifactId>runbook-etcd-operations</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -39,8 +39,30 @@
       <dependencies>
         <dependency>
           <groupId>dev.runbook</groupId>
-          <artifactId>runbook-etcd-controlplane</artifactId>
+          <artifactId>runbook-api</artifactId>
           <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.runbook</groupId>
+          <artifactId>runbook-controller</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.runbook</groupId>
+          <artifactId>runbook-etcd-cluster</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.networknt</groupId>
+          <artifactId>json-schema-validator</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>net.jqwik</groupId>
+          <artifactId>jqwik</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -16,7 +16,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RevertAction;
-import dev.runbook.transport.shell.wire.RemoteProcessChannel;
+import dev.runbook.engine.transport.shell.wire.RemoteProcessChannel;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +99,7 @@ class ArchitectureTest {
     @Test
     void limitsTheClassesOfTheRuntimeThatNameConcreteActions() {
         var openInterfaces = Set.of(Action.class.getName(), PluginAction.class.getName(), RevertAction.class.getName());
-        var names = ALL.that(resideInAPackage("dev.runbook.runtime..")).stream()
+        var names = ALL.that(resideInAPackage("dev.runbook.engine.runtime..")).stream()
                 .filter(type -> type.getDirectDependenciesFromSelf().stream()
                         .map(Dependency::getTargetClass)
                         .anyMatch(target -> target.isAssignableTo(Action.class)
@@ -153,7 +153,7 @@ class ArchitectureTest {
     void forbidsDiagnosisFromContactingHostsOrReadingClock() {
         noClasses()
                 .that()
-                .resideInAPackage("dev.runbook.doctor.diagnosis")
+                .resideInAPackage("dev.runbook.etcd.doctor.diagnosis")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(".*\\.(Node|NodeSet|EtcdMemberClient|EvidenceCollector|Clock|Files)")
@@ -224,12 +224,12 @@ class ArchitectureTest {
                 .that()
                 .resideInAnyPackage(
                         "dev.runbook.api..",
-                        "dev.runbook.formats.yaml..",
-                        "dev.runbook.steps..",
-                        "dev.runbook.runtime.plan..",
-                        "dev.runbook.runtime.execute..",
-                        "dev.runbook.reports..",
-                        "dev.runbook.reporting..",
+                        "dev.runbook.engine.formats.yaml..",
+                        "dev.runbook.etcd.operations..",
+                        "dev.runbook.engine.runtime.plan..",
+                        "dev.runbook.engine.runtime.execute..",
+                        "dev.runbook.engine.controller.reports..",
+                        "dev.runbook.etcd.operations.reports..",
                         "dev.runbook.system..")
                 .should()
                 .dependOnClassesThat()

@@ -1,6 +1,5 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.doctor.RefusedRunDiagnosis;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
@@ -15,11 +14,12 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.runner.DecryptedFileCleaner;
-import dev.runbook.runner.RunIdentityGenerator;
-import dev.runbook.runner.RunSecrets;
-import dev.runbook.runner.UsageException;
-import dev.runbook.runtime.planfile.SavedPlan;
+import dev.runbook.engine.controller.DecryptedFileCleaner;
+import dev.runbook.engine.controller.RunIdentityGenerator;
+import dev.runbook.engine.controller.RunSecrets;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.runtime.planfile.SavedPlan;
+import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import java.time.Clock;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

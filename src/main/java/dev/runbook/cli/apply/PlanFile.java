@@ -1,10 +1,10 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.formats.catalog.Catalog;
-import dev.runbook.inventory.source.TextFile;
-import dev.runbook.runner.UsageException;
-import dev.runbook.runtime.planfile.SavedPlan;
-import dev.runbook.runtime.planfile.SavedPlanFile;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.language.inventory.source.TextFile;
+import dev.runbook.engine.runtime.planfile.SavedPlan;
+import dev.runbook.engine.runtime.planfile.SavedPlanFile;
 import java.nio.file.Path;
 import java.util.Optional;
 

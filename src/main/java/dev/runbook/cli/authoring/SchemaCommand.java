@@ -1,8 +1,8 @@
 package dev.runbook.cli.authoring;
 
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.formats.catalog.Catalog;
-import dev.runbook.language.schema.JsonSchemas;
+import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.language.schema.JsonSchemas;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,13 +1,13 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.catalog.BackupFetcher;
-import dev.runbook.backup.store.BackupStore;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.formats.crypto.AllowedSigners;
+import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.etcd.backup.catalog.BackupFetcher;
+import dev.runbook.etcd.backup.store.BackupStore;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;

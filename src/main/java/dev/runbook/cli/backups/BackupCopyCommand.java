@@ -1,16 +1,16 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.catalog.Backup;
-import dev.runbook.backup.catalog.BackupCatalog;
-import dev.runbook.backup.catalog.BackupCopier;
-import dev.runbook.backup.catalog.BackupException;
-import dev.runbook.backup.catalog.DownloadProgressReporter;
-import dev.runbook.backup.store.BackupStore;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.formats.text.ByteSizeFormatter;
-import dev.runbook.reporting.json.BackupJsonOutput;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.text.ByteSizeFormatter;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupCatalog;
+import dev.runbook.etcd.backup.catalog.BackupCopier;
+import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.backup.catalog.DownloadProgressReporter;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.doctor.json.BackupJsonOutput;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.concurrent.Callable;

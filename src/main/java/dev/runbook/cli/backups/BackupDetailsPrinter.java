@@ -1,10 +1,10 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.BackupManifest;
-import dev.runbook.backup.catalog.BackupPart;
 import dev.runbook.cli.snapshot.DisplayFormatter;
-import dev.runbook.formats.text.ByteSizeFormatter;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.text.ByteSizeFormatter;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.catalog.BackupPart;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,16 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.BackupManifest;
-import dev.runbook.backup.catalog.BackupFetcher;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.controlplane.model.BackupTarget;
-import dev.runbook.formats.io.DurableFile;
-import dev.runbook.formats.io.OwnerOnly;
-import dev.runbook.reporting.json.BackupJsonOutput;
-import dev.runbook.runner.DecryptedFileCleaner;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.DecryptedFileCleaner;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.io.DurableFile;
+import dev.runbook.engine.formats.io.OwnerOnly;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.catalog.BackupFetcher;
+import dev.runbook.etcd.cluster.model.BackupTarget;
+import dev.runbook.etcd.doctor.json.BackupJsonOutput;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

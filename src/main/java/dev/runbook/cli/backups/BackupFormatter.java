@@ -1,10 +1,10 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.BackupCheckResult;
-import dev.runbook.backup.BackupManifest;
-import dev.runbook.backup.catalog.Backup;
-import dev.runbook.backup.catalog.BackupPart;
-import dev.runbook.reporting.json.BackupJsonOutput;
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupPart;
+import dev.runbook.etcd.doctor.json.BackupJsonOutput;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,12 +1,12 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.catalog.Backup;
-import dev.runbook.backup.catalog.BackupFetcher;
-import dev.runbook.backup.catalog.BackupFinder;
-import dev.runbook.backup.catalog.BackupLocation;
-import dev.runbook.backup.store.BackupStore;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupFetcher;
+import dev.runbook.etcd.backup.catalog.BackupFinder;
+import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.etcd.backup.store.BackupStore;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.SortedMap;

@@ -1,9 +1,9 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.BackupCheckResult;
-import dev.runbook.backup.catalog.BackupVerifier;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Objects;

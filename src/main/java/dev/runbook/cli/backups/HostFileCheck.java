@@ -1,14 +1,14 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.BackupManifest;
-import dev.runbook.backup.bundle.BackupCompletenessCheck;
-import dev.runbook.backup.bundle.BackupCompletenessFinding;
-import dev.runbook.backup.bundle.HostFileBackup;
-import dev.runbook.backup.catalog.BackupFetcher;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.controlplane.model.HostInstallationType;
-import dev.runbook.reporting.json.BackupJsonOutput;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.bundle.BackupCompletenessCheck;
+import dev.runbook.etcd.backup.bundle.BackupCompletenessFinding;
+import dev.runbook.etcd.backup.bundle.HostFileBackup;
+import dev.runbook.etcd.backup.catalog.BackupFetcher;
+import dev.runbook.etcd.cluster.model.HostInstallationType;
+import dev.runbook.etcd.doctor.json.BackupJsonOutput;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.catalog.BackupCatalog;
-import dev.runbook.backup.catalog.BackupLocation;
 import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.formats.text.ByteSizeFormatter;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.text.ByteSizeFormatter;
+import dev.runbook.etcd.backup.catalog.BackupCatalog;
+import dev.runbook.etcd.backup.catalog.BackupLocation;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

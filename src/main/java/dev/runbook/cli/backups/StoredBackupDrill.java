@@ -1,6 +1,5 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.BackupCheckResult;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.ReportOptions;
@@ -9,8 +8,9 @@ import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.StateDirectory;
-import dev.runbook.controlplane.model.BackupTarget;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.cluster.model.BackupTarget;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

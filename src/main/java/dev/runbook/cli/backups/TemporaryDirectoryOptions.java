@@ -2,9 +2,9 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.formats.io.TemporaryDirectory;
-import dev.runbook.runner.DecryptedFileCleaner;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.DecryptedFileCleaner;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.io.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,11 +1,11 @@
 package dev.runbook.cli.catalog;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.formats.yaml.YamlDialect;
-import dev.runbook.formats.yaml.YamlDocument;
-import dev.runbook.formats.yaml.YamlValue;
-import dev.runbook.inventory.source.TextFile;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.yaml.YamlDialect;
+import dev.runbook.engine.formats.yaml.YamlDocument;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.language.inventory.source.TextFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,11 +4,11 @@ import static java.util.stream.Collectors.joining;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ValueType;
-import dev.runbook.formats.text.OutputStyle;
-import dev.runbook.language.InputDeclaration;
-import dev.runbook.language.RunbookOutline;
-import dev.runbook.language.expression.ScalarFormatter;
-import dev.runbook.reports.json.CliJsonOutput;
+import dev.runbook.engine.controller.reports.json.CliJsonOutput;
+import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.language.InputDeclaration;
+import dev.runbook.engine.language.RunbookOutline;
+import dev.runbook.engine.language.expression.ScalarFormatter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

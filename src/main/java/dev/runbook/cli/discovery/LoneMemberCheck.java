@@ -4,11 +4,11 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryCheck;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cluster.discovery.ClusterDiscoverer.DiscoveryResult;
-import dev.runbook.cluster.facts.CachingSnapshotReader;
-import dev.runbook.inventory.InventoryHost;
-import dev.runbook.runner.PlanResult;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.PlanResult;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.etcd.cluster.discovery.ClusterDiscoverer.DiscoveryResult;
+import dev.runbook.etcd.cluster.gather.CachingSnapshotReader;
 import java.util.List;
 
 /**

@@ -1,14 +1,14 @@
 package dev.runbook.cli.doctor;
 
 import dev.runbook.cli.snapshot.DisplayFormatter;
-import dev.runbook.cluster.health.HealthIndicator;
-import dev.runbook.cluster.health.MemberHealth;
-import dev.runbook.controlplane.facts.CertificateFile;
-import dev.runbook.doctor.diagnosis.Cause;
-import dev.runbook.doctor.diagnosis.Diagnosis;
-import dev.runbook.doctor.diagnosis.HostSummary;
-import dev.runbook.formats.text.ByteSizeFormatter;
-import dev.runbook.formats.text.OutputStyle;
+import dev.runbook.engine.formats.text.ByteSizeFormatter;
+import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.etcd.cluster.facts.CertificateFile;
+import dev.runbook.etcd.cluster.health.HealthIndicator;
+import dev.runbook.etcd.cluster.health.MemberHealth;
+import dev.runbook.etcd.doctor.diagnosis.Cause;
+import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
+import dev.runbook.etcd.doctor.diagnosis.HostSummary;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;

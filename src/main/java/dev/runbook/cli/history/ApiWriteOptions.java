@@ -8,19 +8,19 @@ import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.controlplane.facts.ApiServerFacts;
-import dev.runbook.controlplane.model.KubeadmFiles;
-import dev.runbook.objects.undelete.ApiClient;
-import dev.runbook.objects.undelete.Kubeconfig;
-import dev.runbook.objects.undelete.ObjectResult;
-import dev.runbook.objects.undelete.PlannedObject;
-import dev.runbook.objects.undelete.UndeleteException;
-import dev.runbook.objects.undelete.UndeleteExecutor;
-import dev.runbook.objects.undelete.UndeletePlan;
-import dev.runbook.reporting.json.BackupJsonOutput;
-import dev.runbook.runner.UsageException;
-import dev.runbook.transport.shell.PemFileReader;
-import dev.runbook.transport.shell.RemoteShellNode;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.transport.shell.PemFileReader;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.doctor.json.BackupJsonOutput;
+import dev.runbook.etcd.objects.undelete.ApiClient;
+import dev.runbook.etcd.objects.undelete.Kubeconfig;
+import dev.runbook.etcd.objects.undelete.ObjectResult;
+import dev.runbook.etcd.objects.undelete.PlannedObject;
+import dev.runbook.etcd.objects.undelete.UndeleteException;
+import dev.runbook.etcd.objects.undelete.UndeleteExecutor;
+import dev.runbook.etcd.objects.undelete.UndeletePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,7 +87,7 @@ final class ApiWriteOptions {
     }
 
     private static Optional<ApiClient> connectOverSsh(
-            Terminal terminal, dev.runbook.transport.Node node, ApiServerFacts server) {
+            Terminal terminal, dev.runbook.engine.transport.Node node, ApiServerFacts server) {
         if (!(node instanceof RemoteShellNode host)) {
             return Optional.empty();
         }

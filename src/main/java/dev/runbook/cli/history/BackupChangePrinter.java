@@ -2,9 +2,9 @@ package dev.runbook.cli.history;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.etcd.objects.RegistryKey;
-import dev.runbook.objects.search.BackupSearch;
-import dev.runbook.reporting.json.HistoryJsonOutput;
+import dev.runbook.etcd.core.objects.RegistryKey;
+import dev.runbook.etcd.doctor.json.HistoryJsonOutput;
+import dev.runbook.etcd.objects.search.BackupSearch;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,10 +1,10 @@
 package dev.runbook.cli.history;
 
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.objects.undelete.ObjectResult;
-import dev.runbook.objects.undelete.PlannedObject;
-import dev.runbook.objects.undelete.UndeletePlan;
-import dev.runbook.runtime.plan.UnifiedDiff;
+import dev.runbook.engine.runtime.plan.UnifiedDiff;
+import dev.runbook.etcd.objects.undelete.ObjectResult;
+import dev.runbook.etcd.objects.undelete.PlannedObject;
+import dev.runbook.etcd.objects.undelete.UndeletePlan;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

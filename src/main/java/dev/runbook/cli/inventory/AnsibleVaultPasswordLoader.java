@@ -4,7 +4,7 @@ import dev.runbook.api.model.SensitiveString;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OptionValues;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.inventory.vault.AnsibleVaultPasswordProvider;
+import dev.runbook.engine.language.inventory.vault.AnsibleVaultPasswordProvider;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,13 +4,13 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cluster.facts.ClusterFactCollector;
-import dev.runbook.controlplane.facts.ClusterFacts;
-import dev.runbook.controlplane.facts.HostFacts;
-import dev.runbook.inventory.InventoryHost;
-import dev.runbook.language.RunbookLoader;
-import dev.runbook.runner.UsageException;
-import dev.runbook.transport.NodeSet;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.gather.ClusterFactCollector;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -107,7 +107,7 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
     }
 
     private static ClusterFactCollector.CollectionResult gatherFacts(NodeSet fleet, String host) {
-        var singleNode = new LinkedHashMap<String, dev.runbook.transport.Node>();
+        var singleNode = new LinkedHashMap<String, dev.runbook.engine.transport.Node>();
         singleNode.put(host, fleet.node(host));
         return ClusterFactCollector.collectFacts(new NodeSet(singleNode), Map.of(), Clock.systemUTC());
     }

@@ -28,8 +28,8 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     private static final Map<String, Level> LEVELS = Map.ofEntries(
             Map.entry(OWN_LOGGER, Level.DEBUG),
             // Our subclasses of sshj's classes would log commands and packets under their own names.
-            Map.entry("dev.runbook.transport.ssh", Level.OFF),
-            Map.entry("dev.runbook.transport.ssh.SshConnector", Level.DEBUG),
+            Map.entry("dev.runbook.engine.transport.ssh", Level.OFF),
+            Map.entry("dev.runbook.engine.transport.ssh.SshConnector", Level.DEBUG),
             Map.entry("net.schmizz.sshj.transport.TransportImpl", Level.INFO),
             Map.entry("net.schmizz.sshj.transport.KeyExchanger", Level.DEBUG),
             Map.entry("net.schmizz.sshj.userauth.UserAuthImpl", Level.DEBUG),

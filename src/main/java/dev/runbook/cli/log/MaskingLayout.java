@@ -5,8 +5,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 import dev.runbook.api.model.SecretMasker;
-import dev.runbook.formats.text.OutputStyle;
-import dev.runbook.runtime.text.ControlCharacterEscaper;
+import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
 import java.time.Instant;
 
 /** Formats a message. A message can quote a server, so it is masked, escaped and limited in length. */

@@ -1,8 +1,8 @@
 package dev.runbook.cli.options;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.runner.PlanResult;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.PlanResult;
+import dev.runbook.engine.controller.UsageException;
 import java.util.List;
 
 /** Compares a discovered inventory with the snapshots of a plan, which are known only after planning. */

@@ -1,10 +1,10 @@
 package dev.runbook.cli.options;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.formats.ssh.SshConfigFile;
-import dev.runbook.formats.ssh.SshDestination;
-import dev.runbook.runner.PlanResult;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.PlanResult;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.ssh.SshConfigFile;
+import dev.runbook.engine.formats.ssh.SshDestination;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.runbook.cli.options;
 
-import dev.runbook.formats.text.Durations;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.text.Durations;
 import java.time.Duration;
 import java.util.Optional;
 

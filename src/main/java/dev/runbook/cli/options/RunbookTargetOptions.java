@@ -1,11 +1,11 @@
 package dev.runbook.cli.options;
 
 import dev.runbook.api.model.SensitiveString;
-import dev.runbook.formats.crypto.AgeDecryptionKeys;
-import dev.runbook.formats.crypto.BackupCryptoException;
-import dev.runbook.inventory.sops.AgeIdentities;
-import dev.runbook.inventory.source.InvocationEnvironment;
-import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.engine.crypto.AgeDecryptionKeys;
+import dev.runbook.engine.crypto.BackupCryptoException;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.inventory.sops.AgeIdentities;
+import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

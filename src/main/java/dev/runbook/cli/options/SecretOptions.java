@@ -1,8 +1,8 @@
 package dev.runbook.cli.options;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.formats.text.Secrets;
-import dev.runbook.language.RunbookLoader;
+import dev.runbook.engine.formats.text.Secrets;
+import dev.runbook.engine.language.RunbookLoader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package dev.runbook.cli.options;
 
-import dev.runbook.formats.text.SpellingSuggester;
+import dev.runbook.engine.formats.text.SpellingSuggester;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.runbook.cli.options;
 
-import dev.runbook.runtime.execute.UnknownOutcomeAction;
+import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

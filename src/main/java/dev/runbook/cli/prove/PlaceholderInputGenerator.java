@@ -1,14 +1,14 @@
 package dev.runbook.cli.prove;
 
-import dev.runbook.formats.catalog.Catalog;
-import dev.runbook.inventory.InventoryHost;
-import dev.runbook.language.InputDeclaration;
-import dev.runbook.language.RunbookLoadRequest;
-import dev.runbook.language.RunbookLoader;
-import dev.runbook.runner.UsageException;
-import dev.runbook.simulation.SimulatedCluster;
-import dev.runbook.simulation.files.MemberJoinScenario;
-import dev.runbook.simulator.SimulatedNodeSet;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.language.InputDeclaration;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
+import dev.runbook.etcd.cluster.simulation.SimulatedCluster;
+import dev.runbook.etcd.cluster.simulation.files.MemberJoinScenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

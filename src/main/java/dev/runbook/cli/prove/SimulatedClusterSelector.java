@@ -1,13 +1,13 @@
 package dev.runbook.cli.prove;
 
 import dev.runbook.api.step.RawStepParameter.AbsentValue;
-import dev.runbook.formats.catalog.Catalog;
-import dev.runbook.language.RunbookLoadRequest;
-import dev.runbook.language.RunbookLoader;
-import dev.runbook.language.Step;
-import dev.runbook.simulation.files.MemberJoinScenario;
-import dev.runbook.steps.members.AddMemberStep;
-import dev.runbook.steps.restore.RecoverMemberDataStep;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.Step;
+import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.etcd.cluster.simulation.files.MemberJoinScenario;
+import dev.runbook.etcd.operations.members.AddMemberStep;
+import dev.runbook.etcd.operations.restore.RecoverMemberDataStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

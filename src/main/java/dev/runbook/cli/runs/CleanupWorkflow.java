@@ -2,15 +2,15 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.formats.text.ByteSizeFormatter;
-import dev.runbook.language.RunbookLoadRequest;
-import dev.runbook.reports.RunHistoryFormatter;
-import dev.runbook.reports.json.RunJsonOutput;
-import dev.runbook.runner.CleanupPlan;
-import dev.runbook.runner.CleanupResult;
-import dev.runbook.runner.Engine;
-import dev.runbook.runner.UsageException;
-import dev.runbook.transport.RetainedDirectory;
+import dev.runbook.engine.controller.CleanupPlan;
+import dev.runbook.engine.controller.CleanupResult;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.controller.reports.RunHistoryFormatter;
+import dev.runbook.engine.controller.reports.json.RunJsonOutput;
+import dev.runbook.engine.formats.text.ByteSizeFormatter;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.transport.RetainedDirectory;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -5,12 +5,12 @@ import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.LiveProgressDisplay;
 import dev.runbook.cli.terminal.MonotonicClock;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.reports.FailureFormatter;
-import dev.runbook.reports.live.PendingHostsProgress;
-import dev.runbook.runner.ProgressTracker;
-import dev.runbook.runner.RecoveryListener;
-import dev.runbook.runtime.execute.RunOutcome;
-import dev.runbook.transport.NodeSet;
+import dev.runbook.engine.controller.ProgressTracker;
+import dev.runbook.engine.controller.RecoveryListener;
+import dev.runbook.engine.controller.reports.FailureFormatter;
+import dev.runbook.engine.controller.reports.live.PendingHostsProgress;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.transport.NodeSet;
 import java.time.Clock;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.runner.PreviousRun;
-import dev.runbook.runner.RecoveryRequest;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.PreviousRun;
+import dev.runbook.engine.controller.RecoveryRequest;
+import dev.runbook.engine.controller.UsageException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.runbook.cli.options.RunManagementOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.runner.Engine;
+import dev.runbook.engine.controller.Engine;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.runbook.cli.schedule;
 
-import dev.runbook.backup.BackupName;
-import dev.runbook.backup.schedule.InClusterBackupCronJob;
-import dev.runbook.backup.schedule.InvalidScheduleException;
 import dev.runbook.cli.options.BackupEncryptionOptions;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.formats.crypto.AgeRecipients;
-import dev.runbook.formats.crypto.BackupCryptoException;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.crypto.AgeRecipients;
+import dev.runbook.engine.crypto.BackupCryptoException;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.schedule.InClusterBackupCronJob;
+import dev.runbook.etcd.backup.schedule.InvalidScheduleException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

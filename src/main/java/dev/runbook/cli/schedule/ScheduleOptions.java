@@ -2,9 +2,9 @@ package dev.runbook.cli.schedule;
 
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.reports.json.CliJsonOutput;
-import dev.runbook.reports.json.JsonOutputEnums;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.controller.reports.json.CliJsonOutput;
+import dev.runbook.engine.controller.reports.json.JsonOutputEnums;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

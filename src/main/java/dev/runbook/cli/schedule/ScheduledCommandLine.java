@@ -2,10 +2,10 @@ package dev.runbook.cli.schedule;
 
 import dev.runbook.api.step.ValueType;
 import dev.runbook.cli.options.RunbookTargetOptions;
-import dev.runbook.language.InputDeclaration;
-import dev.runbook.language.RunbookLoadRequest;
-import dev.runbook.language.RunbookLoadResult;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.language.InputDeclaration;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoadResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

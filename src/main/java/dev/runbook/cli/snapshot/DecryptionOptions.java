@@ -2,11 +2,11 @@ package dev.runbook.cli.snapshot;
 
 import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.controlplane.facts.EncryptionConfigFile;
-import dev.runbook.etcd.encryption.EncryptionConfiguration;
-import dev.runbook.etcd.encryption.EncryptionConfiguration.DecryptionException;
-import dev.runbook.etcd.store.MvccKeyValue;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.etcd.cluster.facts.EncryptionConfigFile;
+import dev.runbook.etcd.core.encryption.EncryptionConfiguration;
+import dev.runbook.etcd.core.encryption.EncryptionConfiguration.DecryptionException;
+import dev.runbook.etcd.core.store.MvccKeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.runbook.cli.snapshot;
 
-import dev.runbook.etcd.objects.RegistryKey;
+import dev.runbook.etcd.core.objects.RegistryKey;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

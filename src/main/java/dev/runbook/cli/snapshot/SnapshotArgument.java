@@ -1,14 +1,14 @@
 package dev.runbook.cli.snapshot;
 
-import dev.runbook.backup.catalog.BackupDownloadCache;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.etcd.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.snapshot.SnapshotFile;
-import dev.runbook.formats.io.TemporaryDirectory;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.io.TemporaryDirectory;
+import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Path;
 

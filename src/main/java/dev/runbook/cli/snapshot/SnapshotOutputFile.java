@@ -1,7 +1,7 @@
 package dev.runbook.cli.snapshot;
 
-import dev.runbook.formats.io.OwnerOnly;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.io.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package dev.runbook.cli.snapshot;
 
 import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.etcd.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.snapshot.KeyspaceView;
-import dev.runbook.etcd.snapshot.SnapshotFile;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.snapshot.KeyspaceView;
+import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

@@ -1,7 +1,7 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.formats.io.DurableFile;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.io.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.runbook.cli.terminal;
 
 import dev.runbook.cli.options.OptionValues;
-import dev.runbook.reports.github.GithubAnnotationFormatter;
+import dev.runbook.engine.controller.reports.github.GithubAnnotationFormatter;
 import java.nio.file.Path;
 import java.util.Optional;
 

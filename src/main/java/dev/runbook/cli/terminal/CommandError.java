@@ -1,14 +1,14 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.backup.catalog.BackupException;
-import dev.runbook.backup.store.BackupStoreException;
-import dev.runbook.controlplane.action.execution.NoSuitableMemberException;
-import dev.runbook.etcd.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.history.UnreachablePointException;
-import dev.runbook.formats.crypto.BackupCryptoException;
-import dev.runbook.objects.undelete.ApiException;
-import dev.runbook.objects.undelete.UndeleteException;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.crypto.BackupCryptoException;
+import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.cluster.action.execution.NoSuitableMemberException;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.history.UnreachablePointException;
+import dev.runbook.etcd.objects.undelete.ApiException;
+import dev.runbook.etcd.objects.undelete.UndeleteException;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package dev.runbook.cli.terminal;
 
 import dev.runbook.cli.options.OptionValues;
-import dev.runbook.formats.catalog.Catalog;
-import dev.runbook.runner.PluginLoader;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.PluginLoader;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.language.catalog.Catalog;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.reports.json.JsonOutputMapper;
-import dev.runbook.reports.live.LiveProgress;
-import dev.runbook.reports.live.PendingHostsProgress;
-import dev.runbook.reports.live.ProgressMessage;
+import dev.runbook.engine.controller.reports.json.JsonOutputMapper;
+import dev.runbook.engine.controller.reports.live.LiveProgress;
+import dev.runbook.engine.controller.reports.live.PendingHostsProgress;
+import dev.runbook.engine.controller.reports.live.ProgressMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.runner.PluginLoader;
+import dev.runbook.engine.controller.PluginLoader;
 import java.io.OutputStream;
 import java.io.PrintStream;
 

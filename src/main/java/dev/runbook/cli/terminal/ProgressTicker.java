@@ -1,6 +1,6 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.formats.text.CountFormatter;
+import dev.runbook.engine.formats.text.CountFormatter;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.reports.json.CliJsonOutput;
-import dev.runbook.reports.json.JsonOutputEnums;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.controller.reports.json.CliJsonOutput;
+import dev.runbook.engine.controller.reports.json.JsonOutputEnums;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;

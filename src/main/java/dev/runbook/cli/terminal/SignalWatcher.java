@@ -1,8 +1,8 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.runtime.execute.RunCancellationSignal;
-import dev.runbook.runtime.execute.RunCancellationSignal.CancellationMode;
-import dev.runbook.runtime.journal.RunState;
+import dev.runbook.engine.runtime.execute.RunCancellationSignal;
+import dev.runbook.engine.runtime.execute.RunCancellationSignal.CancellationMode;
+import dev.runbook.engine.runtime.journal.RunState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,7 +1,7 @@
 package dev.runbook.cli.terminal;
 
 import dev.runbook.cli.options.OptionValues;
-import dev.runbook.runner.RunStore;
+import dev.runbook.engine.controller.RunStore;
 import java.nio.file.Path;
 
 /** Locates the directory in which the CLI stores the journals and files of its runs. */

@@ -1,6 +1,6 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.formats.io.BulkOutputStream;
+import dev.runbook.engine.formats.io.BulkOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.PrintStream;

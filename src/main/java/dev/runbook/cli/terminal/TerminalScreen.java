@@ -1,7 +1,7 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.formats.text.OutputStyle;
-import dev.runbook.reports.live.TerminalStatusLine;
+import dev.runbook.engine.controller.reports.live.TerminalStatusLine;
+import dev.runbook.engine.formats.text.OutputStyle;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

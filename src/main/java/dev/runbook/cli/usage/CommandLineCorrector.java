@@ -2,11 +2,11 @@ package dev.runbook.cli.usage;
 
 import dev.runbook.cli.options.RunbookTargetOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
-import dev.runbook.formats.text.SpellingSuggester;
-import dev.runbook.inventory.source.TextFile;
-import dev.runbook.language.InputDeclaration;
-import dev.runbook.language.RunbookOutline;
-import dev.runbook.runtime.planfile.SavedPlanFile;
+import dev.runbook.engine.formats.text.SpellingSuggester;
+import dev.runbook.engine.language.InputDeclaration;
+import dev.runbook.engine.language.RunbookOutline;
+import dev.runbook.engine.language.inventory.source.TextFile;
+import dev.runbook.engine.runtime.planfile.SavedPlanFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

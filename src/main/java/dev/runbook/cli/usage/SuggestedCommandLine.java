@@ -2,10 +2,10 @@ package dev.runbook.cli.usage;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.ValueType;
-import dev.runbook.formats.yaml.YamlDialect;
-import dev.runbook.formats.yaml.YamlDocument;
-import dev.runbook.formats.yaml.YamlValue;
-import dev.runbook.language.InputDeclaration;
+import dev.runbook.engine.formats.yaml.YamlDialect;
+import dev.runbook.engine.formats.yaml.YamlDocument;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.language.InputDeclaration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

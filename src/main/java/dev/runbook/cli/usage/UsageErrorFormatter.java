@@ -1,6 +1,6 @@
 package dev.runbook.cli.usage;
 
-import dev.runbook.formats.text.SpellingSuggester;
+import dev.runbook.engine.formats.text.SpellingSuggester;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.GoldenFiles;
 import dev.runbook.api.model.StoredName;
-import dev.runbook.formats.json.JsonRecordMapper;
+import dev.runbook.engine.formats.json.JsonRecordMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

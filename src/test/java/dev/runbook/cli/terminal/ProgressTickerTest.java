@@ -3,7 +3,7 @@ package dev.runbook.cli.terminal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.formats.text.OutputStyle;
+import dev.runbook.engine.formats.text.OutputStyle;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package dev.runbook.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.formats.text.OutputStyle;
-import dev.runbook.reports.live.PendingHostsProgress;
-import dev.runbook.reports.live.ProgressMessage;
-import dev.runbook.reports.live.TerminalStatusLine;
+import dev.runbook.engine.controller.reports.live.PendingHostsProgress;
+import dev.runbook.engine.controller.reports.live.ProgressMessage;
+import dev.runbook.engine.controller.reports.live.TerminalStatusLine;
+import dev.runbook.engine.formats.text.OutputStyle;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -221,7 +221,7 @@ class ScreenTest {
                 Optional.empty());
         LiveProgressDisplay.refresh(
                 terminal,
-                new dev.runbook.reports.live.LiveProgress() {
+                new dev.runbook.engine.controller.reports.live.LiveProgress() {
                     @Override
                     public List<TerminalStatusLine> renderStatusLines(int most) {
                         return List.of();

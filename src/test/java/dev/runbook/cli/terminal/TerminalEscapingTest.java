@@ -2,9 +2,9 @@ package dev.runbook.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.etcd.objects.KubectlYamlWriter;
-import dev.runbook.formats.text.OutputStyle;
-import dev.runbook.reports.json.CliJsonOutput;
+import dev.runbook.engine.controller.reports.json.CliJsonOutput;
+import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.etcd.core.objects.KubectlYamlWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ClosableTerminal;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.LocalHostInventory;
-import dev.runbook.runner.RunStore;
+import dev.runbook.engine.controller.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

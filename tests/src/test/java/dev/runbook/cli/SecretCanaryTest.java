@@ -7,7 +7,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.SecretScan;
-import dev.runbook.runtime.journal.HostPlanFile;
+import dev.runbook.engine.runtime.journal.HostPlanFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

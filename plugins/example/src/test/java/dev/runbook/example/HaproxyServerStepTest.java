@@ -2,8 +2,8 @@ package dev.runbook.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.testkit.ExternalState;
-import dev.runbook.testkit.StepContract;
+import dev.runbook.engine.testkit.ExternalState;
+import dev.runbook.engine.testkit.StepContract;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;

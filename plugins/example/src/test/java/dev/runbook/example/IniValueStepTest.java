@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.runbook.api.model.SecretText;
-import dev.runbook.testkit.StepContract;
+import dev.runbook.engine.testkit.StepContract;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

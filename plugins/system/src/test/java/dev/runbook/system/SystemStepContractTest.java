@@ -1,8 +1,8 @@
 package dev.runbook.system;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.runbook.testkit.StepContract;
-import dev.runbook.testkit.StepContract.Change;
+import dev.runbook.engine.testkit.StepContract;
+import dev.runbook.engine.testkit.StepContract.Change;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

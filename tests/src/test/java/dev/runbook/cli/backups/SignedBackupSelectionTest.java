@@ -2,7 +2,6 @@ package dev.runbook.cli.backups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.backup.BackupManifest;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
@@ -10,7 +9,8 @@ import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.SampleStore;
 import dev.runbook.cli.testing.SigningKey;
 import dev.runbook.cli.testing.SimulatedBackup;
-import dev.runbook.formats.crypto.SshSigner;
+import dev.runbook.engine.crypto.SshSigner;
+import dev.runbook.etcd.backup.BackupManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package dev.runbook.cli.differential;
 
-import static dev.runbook.transport.shell.script.ShellQuoter.quote;
+import static dev.runbook.engine.transport.shell.script.ShellQuoter.quote;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.language.RunbookLoadRequest;
-import dev.runbook.runner.DefaultHostConnector;
-import dev.runbook.runner.Engine;
-import dev.runbook.runner.HostConnector;
-import dev.runbook.runner.RunStore;
+import dev.runbook.engine.controller.DefaultHostConnector;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.controller.HostConnector;
+import dev.runbook.engine.controller.RunStore;
+import dev.runbook.engine.language.RunbookLoadRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package dev.runbook.cli.differential;
 
-import static dev.runbook.transport.shell.script.ShellQuoter.quote;
+import static dev.runbook.engine.transport.shell.script.ShellQuoter.quote;
 
 import dev.runbook.cli.differential.Scenario.InitialPath;
 import dev.runbook.cli.differential.Scenario.Kind;

@@ -6,7 +6,7 @@ import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.OperatorShell;
-import dev.runbook.etcd.snapshot.SnapshotFile;
+import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.Poller;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package dev.runbook.cli.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.reports.html.RunReportPage;
-import dev.runbook.runner.UsageException;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.controller.reports.html.RunReportPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

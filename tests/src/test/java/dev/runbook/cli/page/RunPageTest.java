@@ -3,12 +3,12 @@ package dev.runbook.cli.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.reports.html.RunReportPage;
-import dev.runbook.runner.UsageException;
-import dev.runbook.runtime.journal.RunEvent;
-import dev.runbook.simulation.ControlPlaneFault;
-import dev.runbook.simulator.InjectedFaultType;
-import dev.runbook.simulator.SimulatedNodeSet;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.controller.reports.html.RunReportPage;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.simulator.InjectedFaultType;
+import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
+import dev.runbook.etcd.cluster.simulation.ControlPlaneFault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.runbook.cli.replay;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,9 +4,9 @@ import dev.runbook.api.model.PathAttributes;
 import dev.runbook.cli.FaultsExternalTest;
 import dev.runbook.cli.FaultsStackedTest;
 import dev.runbook.cli.InjectedFault;
-import dev.runbook.runtime.journal.RunEvent.ExitState;
-import dev.runbook.simulation.SimulatedMemberData;
-import dev.runbook.simulator.SimulatedNode;
+import dev.runbook.engine.runtime.journal.RunEvent.ExitState;
+import dev.runbook.engine.runtime.simulator.SimulatedNode;
+import dev.runbook.etcd.cluster.simulation.SimulatedMemberData;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -34,7 +34,7 @@ public record RecordedRun(
         record None() implements Injection {}
 
         /** Makes the action that failed on the real host fail in the same way on the simulated host. */
-        record InAction(dev.runbook.simulator.InjectedFaultType fault) implements Injection {}
+        record InAction(dev.runbook.engine.runtime.simulator.InjectedFaultType fault) implements Injection {}
 
         /**
          * Applies to a simulated host the change that the fault injection step made on the real host. The callback
@@ -49,7 +49,7 @@ public record RecordedRun(
                 failedRun(
                         "external-tool-fails",
                         "etcdutl fails halfway",
-                        new Injection.InAction(dev.runbook.simulator.InjectedFaultType.FAILED_HALFWAY)),
+                        new Injection.InAction(dev.runbook.engine.runtime.simulator.InjectedFaultType.FAILED_HALFWAY)),
                 failedRun(
                         "external-configuration-edited",
                         "an operator edits the configuration",
@@ -70,7 +70,7 @@ public record RecordedRun(
                         false,
                         "restore.yml",
                         Optional.of(FaultsExternalTest.diskFull()),
-                        new Injection.InAction(dev.runbook.simulator.InjectedFaultType.DISK_FULL),
+                        new Injection.InAction(dev.runbook.engine.runtime.simulator.InjectedFaultType.DISK_FULL),
                         ExitState.ROLLED_BACK),
                 successfulRun("external-restore", false, "restore.yml"));
     }
@@ -95,7 +95,7 @@ public record RecordedRun(
                                 "Switch every member to the restored data",
                                 "echo out of luck >&2; exit 3",
                                 InjectedFault.INJECTION)),
-                        new Injection.InAction(dev.runbook.simulator.InjectedFaultType.FAILED_BEFORE),
+                        new Injection.InAction(dev.runbook.engine.runtime.simulator.InjectedFaultType.FAILED_BEFORE),
                         ExitState.ROLLED_BACK),
                 successfulRun("stacked-restore", true, "restore.yml"));
     }

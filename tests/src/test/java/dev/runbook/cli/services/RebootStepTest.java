@@ -1,9 +1,9 @@
 package dev.runbook.cli.services;
 
 import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.engine.testkit.StepContract;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestCluster;
-import dev.runbook.testkit.StepContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package dev.runbook.cli.terminal;
 
 import dev.runbook.cli.options.OutputOptions;
-import dev.runbook.reports.live.PendingHostsProgress;
+import dev.runbook.engine.controller.reports.live.PendingHostsProgress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.runbook.cli.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.transport.shell.script.ShellQuoter;
+import dev.runbook.engine.transport.shell.script.ShellQuoter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package dev.runbook.cli.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.options.RunbookTargetOptions;
-import dev.runbook.formats.catalog.Catalog;
-import dev.runbook.language.InputDeclaration;
-import dev.runbook.language.RunbookLoader;
+import dev.runbook.engine.language.InputDeclaration;
+import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.catalog.Catalog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,15 +1,15 @@
 package dev.runbook.cli.testing;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
-import dev.runbook.backup.BackupJsonCodec;
-import dev.runbook.backup.BackupManifest;
-import dev.runbook.backup.BackupName;
-import dev.runbook.backup.bundle.HostFileTarArchive;
-import dev.runbook.etcd.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.snapshot.SnapshotFile;
-import dev.runbook.formats.crypto.AgeRecipients;
-import dev.runbook.formats.crypto.EncodingStreams;
-import dev.runbook.formats.crypto.SshSigner;
+import dev.runbook.engine.crypto.AgeRecipients;
+import dev.runbook.engine.crypto.EncodingStreams;
+import dev.runbook.engine.crypto.SshSigner;
+import dev.runbook.etcd.backup.BackupJsonCodec;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,6 @@
  * <p>Within this package, {@code snapshot} may depend on {@code store}, which may depend on {@code bbolt}.
  */
 @NullMarked
-package dev.runbook.etcd;
+package dev.runbook.etcd.core;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,432 @@
+package dev.runbook.engine.controller;
+
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.RunIdentity;
+import dev.runbook.engine.formats.text.Secrets;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.runtime.execute.LaterRunGuard;
+import dev.runbook.engine.runtime.execute.RunCancellationSignal;
+import dev.runbook.engine.runtime.execute.RunExecutor;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
+import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
+import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunJournal;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
+import dev.runbook.engine.runtime.planfile.SavedPlan;
+import dev.runbook.engine.transport.NodeLockRequest;
+import dev.runbook.engine.transport.NodeSet;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Plans, applies, resumes and rolls back runbooks. The command line uses this class, and other programs can embed it:
+ *
+ * {@snippet :
+ * var engine = new Engine(RunStore.forDirectory(state), DefaultHostConnector.withDefaults(home), Clock.systemUTC());
+ * if (engine.plan(request, problems::addAll) instanceof PlanResult.PreparedPlan plan) {
+ *     try (plan) {
+ *         RunOutcome outcome = engine.apply(plan, events::add).outcome();
+ *     }
+ * }
+ * }
+ *
+ * <p>A step that fails does not cause an exception. The engine rolls the run back and describes the failure in the
+ * {@link RunResult}. A {@link UsageException} means that the request was refused before any host was changed.
+ *
+ * @param catalog the step types that runbooks may use
+ * @param store holds the journal and the artifacts of each run
+ * @param clock the time source for real hosts. Simulated nodes have their own virtual clock.
+ */
+public record Engine(Catalog catalog, RunStore store, HostConnector connector, Clock clock) {
+    /** Creates an engine with the step types of the installed plugins. */
+    public Engine(RunStore store, HostConnector connector, Clock clock) {
+        this(Catalog.installed(), store, connector, clock);
+    }
+
+    /**
+     * Loads and lints a runbook, gathers facts from its hosts, and builds the plan of a new run. Reports all errors and
+     * warnings to the listener, except for missing inputs, which are returned as {@link PlanResult.MissingInput}.
+     */
+    public PlanResult plan(RunbookLoadRequest request, PlanListener listener) throws UsageException {
+        return plan(request, RunIdentityGenerator.createRunIdentity(store, clock), false, listener);
+    }
+
+    /**
+     * Builds the plan of a run with a given run ID. If {@code strict} is true, rejects a plan that would skip
+     * unavailable hosts or services.
+     */
+    public PlanResult plan(RunbookLoadRequest request, RunIdentity run, boolean strict, PlanListener listener)
+            throws UsageException {
+        return reportPlanningErrors(new PlanPreparer(this, request, strict, listener).prepare(run), listener);
+    }
+
+    /**
+     * Prepares a saved plan for {@link #apply}. Rejects the plan if it has already been applied, or if its files,
+     * inventory or hosts have changed.
+     *
+     * @param inventory a load request that provides the inventories and the secret inputs. Its runbook is ignored.
+     */
+    public PlanResult plan(SavedPlan saved, RunbookLoadRequest inventory, PlanListener listener) throws UsageException {
+        return reportPlanningErrors(new SavedPlanPreparer(this, listener).prepare(saved, inventory), listener);
+    }
+
+    private static PlanResult reportPlanningErrors(PlanResult result, PlanListener listener) {
+        switch (result) {
+            case PlanResult.InvalidInput(var problems) -> listener.onProblems(problems);
+            case PlanResult.PreflightFailure(var problems) -> listener.onProblems(problems);
+            case PlanResult.PreparedPlan _, PlanResult.MissingInput _ -> {}
+        }
+        return result;
+    }
+
+    /**
+     * Locks the hosts, checks that they still match the plan, and executes the steps. If a step fails before the run's
+     * commit step, rolls back every host. Afterwards, removes the files of the runs that have expired.
+     */
+    public RunResult apply(PlanResult.PreparedPlan prepared, RunListener listener) throws UsageException, IOException {
+        RunSecrets.of(prepared.plan(), prepared.call()).distribute(prepared.secrets(), prepared.fleet());
+        var events = new ArrayList<RunEvent>();
+        var result = executePlan(prepared, events, listener);
+        new AbandonedRunTracker(store).markRunsOverwrittenBy(result, events, prepared.fleet(), listener::onNotice);
+        runFinallySection(result, prepared.call(), prepared.secrets(), listener);
+        new RunRetention(catalog, store, clock).removeExpiredRuns(result, events, prepared.fleet(), listener::onNotice);
+        return result;
+    }
+
+    /**
+     * Runs the runbook's {@code finally} section, unless this process has executed no step or no longer owns the run.
+     */
+    private void runFinallySection(RunResult result, RunEvent.RunInvocation call, Secrets secrets, RunListener listener)
+            throws UsageException {
+        var outcome = result.outcome();
+        if (call.supplementaryPlanDataOrEmpty().finalActions().isEmpty()
+                || outcome instanceof RunOutcome.NotStartedOutcome
+                || outcome instanceof RunOutcome.DecisionRequiredOutcome
+                || outcome instanceof RunOutcome.LockLostOutcome) {
+            return;
+        }
+        if (RunIdentityGenerator.isSimulatedRunId(result.run())) {
+            listener.onNotice("skipped the \"finally\" section because the hosts are simulated");
+            return;
+        }
+        var state = store.requireEvents(result.run()).getLast() instanceof RunEvent.RunEnded ended
+                ? ended.ending()
+                : RunEvent.ExitState.INTERRUPTED;
+        FinallySectionRunner.run(call.supplementaryPlanDataOrEmpty(), state, secrets, listener::onNotice);
+    }
+
+    /** Returns a journal that also adds its events to a list, because parsing the file would slow down a short run. */
+    private static RunJournal copyEventsTo(List<RunEvent> events, RunJournal journal) {
+        return event -> {
+            journal.append(event);
+            events.add(event);
+        };
+    }
+
+    private RunResult executePlan(PlanResult.PreparedPlan prepared, List<RunEvent> events, RunListener listener)
+            throws UsageException, IOException {
+        var plan = prepared.plan();
+        var run = plan.run().id();
+        var fleet = prepared.fleet();
+        var time = fleet.findVirtualClock().orElse(clock);
+        var interrupt = new RunCancellationSignal();
+        var superseded =
+                new SupersededRunTracker(store, UnreachableHostPolicy.findHostsDeclaredUnreachable(plan.warnings()));
+        store.create(plan.run());
+        try (var lock = RunLock.acquire(store, run, clock);
+                var journal = JournalFile.open(store.journalPath(run));
+                var _ = listener.onRunStarted(fleet, interrupt)) {
+            lock.watchForStopRequest(interrupt, listener);
+            var claim = new NodeLockRequest(run, 1, LockOwnerName.formatOwner(), time.instant());
+            var executor = new RunExecutor(
+                    fleet,
+                    copyEventsTo(events, journal),
+                    listener,
+                    time,
+                    interrupt,
+                    claim,
+                    RunState.initial(),
+                    superseded::canReleaseLock,
+                    listener::confirm);
+            executor.setLocalJournalCheck(store::hasJournalOf);
+            var outcome = lock.adjustForTakeover(executor.applyPlan(
+                    plan, prepared.call(), new PreApplyDriftCheck(catalog, prepared, time, listener)));
+            var unfinishedRuns =
+                    events.isEmpty() ? List.<String>of() : superseded.recordEndOf(PreviousRun.of(run, events));
+            return new RunResult(
+                    run,
+                    outcome,
+                    executor.lockedHosts(),
+                    outcome instanceof RunOutcome.SuccessOutcome ? unfinishedRuns : List.of());
+        }
+    }
+
+    /** Reads an earlier run from its journal in the local state directory. */
+    public PreviousRun findRun(String run) throws UsageException {
+        return PreviousRun.of(run, store.requireEvents(run));
+    }
+
+    /**
+     * Makes an earlier run available to this process. Stops the process that is executing the run, or rebuilds the run's
+     * journal from its hosts, if the request says so and the listener confirms.
+     *
+     * @throws UsageException if the run is unknown, or the purpose of the request does not apply to it
+     */
+    public TakeoverResult takeOver(RecoveryRequest request, RecoveryListener listener)
+            throws UsageException, IOException {
+        return new RunJournalLocator(this, request, listener).takeOver();
+    }
+
+    /**
+     * Releases the host locks of a run, which a crashed process or a takeover has left behind.
+     *
+     * @param inventory see {@link #connect}
+     * @return the hosts that are still locked, or empty after inventory errors were reported to the listener
+     */
+    public Optional<List<String>> releaseLocks(PreviousRun run, RunbookLoadRequest inventory, RecoveryListener listener)
+            throws UsageException {
+        if (RunIdentityGenerator.isSimulatedRunId(run.runId())) {
+            return Optional.of(List.of());
+        }
+        var opened = connect(run, inventory, listener);
+        if (opened.isEmpty()) {
+            return Optional.empty();
+        }
+        try (var fleet = opened.get()) {
+            var failures = run.releaseLocks(fleet, clock);
+            listener.onFailures(failures);
+            return Optional.of(
+                    failures.stream().map(RunOutcome.UnresolvedAction::host).toList());
+        }
+    }
+
+    /**
+     * Finds out which runs have locked the given hosts. Changes nothing.
+     *
+     * @param fleets the connections, optionally followed by those from {@link InventoryHostConnector#openWithSudoWhereNeeded}
+     */
+    public UnlockPlan planUnlock(NodeSet... fleets) {
+        return HostUnlocker.plan(List.of(fleets));
+    }
+
+    /**
+     * Releases the locks in a plan, except for those that have a new holder. Rolls nothing back.
+     *
+     * @return an error message for each host that may still be locked
+     * @throws UsageException if the plan {@linkplain UnlockPlan#requiresForce requires force} and {@code force} is false
+     */
+    public List<String> unlock(UnlockPlan plan, boolean force) throws UsageException {
+        if (plan.requiresForce() && !force) {
+            throw new UsageException("no locks were released, because a run is still active or has stopped a member");
+        }
+        return HostUnlocker.releaseLocks(plan.locks());
+    }
+
+    /** Releases the host locks that {@link #takeOver} has acquired, if this process does not continue the run. */
+    public void abandonTakeover(PreviousRun run, RunbookLoadRequest inventory, RecoveryListener listener)
+            throws UsageException {
+        if (run.getLockRequestUsedForTakeover().isPresent()) {
+            var _ = releaseLocks(run, inventory, listener);
+        }
+    }
+
+    /**
+     * Decides how to revert a committed run, and releases the locks that the run has left.
+     *
+     * @param given the inventories, the unreachable hosts, and inputs that override the recorded ones
+     * @return the plan, or empty after errors in the inputs or the inventory were reported to the listener
+     * @throws UsageException if the run cannot be reverted. The message names the alternative.
+     */
+    public Optional<RevertPlan> planRevert(PreviousRun run, RunbookLoadRequest given, RecoveryListener listener)
+            throws UsageException, IOException {
+        return new RevertPlanner(this, run, run.completeInventories(given), listener).plan();
+    }
+
+    /**
+     * Builds the plan of a new run that takes back a run for which {@link PreviousRun#canRevertFromRecords} holds. Pass the
+     * plan to {@link #apply}. Rejects the revert if something has changed since the run.
+     *
+     * @param given the inventories, the limit, the unreachable hosts and the secret inputs. Its runbook is ignored.
+     */
+    public PlanResult planRevertFromRecords(PreviousRun run, RunbookLoadRequest given, PlanListener listener)
+            throws UsageException {
+        if (!run.canRevertFromRecords(catalog)) {
+            throw new UsageException("run " + run.runId() + " cannot be reverted from its records");
+        }
+        return reportPlanningErrors(
+                new RevertRunPreparer(this, run, run.completeInventories(given), listener).prepare(), listener);
+    }
+
+    /**
+     * Lists the retained artifacts of finished runs. Changes nothing. The caller must close the plan.
+     *
+     * @param inventory see {@link #connect}
+     * @return the plan, or empty after inventory errors were reported to the listener
+     * @throws UsageException if a named run does not exist or has not finished
+     */
+    public Optional<CleanupPlan> planCleanup(
+            CleanupPlan.Selection selection, RunbookLoadRequest inventory, RecoveryListener listener)
+            throws UsageException, IOException {
+        return new RunCleanup(this, listener).plan(selection, inventory);
+    }
+
+    /** Removes the artifacts in a plan, except for those that are in use now. Returns one result for each run. */
+    public List<CleanupResult> cleanUp(CleanupPlan plan, RecoveryListener listener) throws UsageException, IOException {
+        return new RunCleanup(this, listener).execute(plan);
+    }
+
+    /**
+     * Connects to the hosts of an earlier run, for {@link #resume} and {@link #rollBack}. The caller must close the
+     * connections.
+     *
+     * @param inventory a load request that provides the inventories. If it has none, the run's own are used. Its
+     *     runbook is ignored.
+     * @return the connections, or empty after inventory errors were reported to the listener
+     */
+    public Optional<NodeSet> connect(PreviousRun run, RunbookLoadRequest inventory, PlanListener listener)
+            throws UsageException {
+        if (RunIdentityGenerator.isSimulatedRunId(run.runId())) {
+            throw new UsageException("run " + run.runId()
+                    + " cannot be resumed or rolled back because it was simulated, and its simulated hosts no"
+                    + " longer exist");
+        }
+        var hosts = new InventoryHostConnector(run.completeInventories(inventory), connector, listener);
+        if (!run.hasEnded() && run.state().plan().isPresent()) {
+            return hosts.openToContinueRun(run.runId(), run.startEvent().hosts());
+        }
+        // A run that was refused may have no files on its hosts, so their absence is no reason to try sudo.
+        return run.hasEnded() && run.state().plan().isEmpty()
+                ? hosts.open(run.startEvent().hosts())
+                : hosts.openForRun(run.runId(), run.startEvent().hosts());
+    }
+
+    /**
+     * Resumes an unfinished run. A run that was rolling back continues to roll back.
+     *
+     * @param decisions the user's answers for the actions whose results are unknown
+     * @throws UsageException if {@link PreviousRun#requireResumable} fails, or another process is executing the run
+     */
+    public RunResult resume(
+            PreviousRun run, NodeSet fleet, List<UnknownOutcomeAction.UserDecision> decisions, RunListener listener)
+            throws UsageException, IOException {
+        if (isSuperseded(run, fleet, listener)) {
+            return rollBack(run, fleet, decisions, listener);
+        }
+        run.requireResumable();
+        run.requireSecrets(false);
+        return continueRun(run, fleet, listener, executor -> executor.resume(decisions));
+    }
+
+    /**
+     * Rolls back an unfinished run. If a later run has already changed the cluster, undoes only the file and data
+     * changes on the hosts that were down.
+     *
+     * @param decisions the user's answers for the actions whose results are unknown
+     * @throws UsageException if the run is committed or finished, or another process is executing the run
+     */
+    public RunResult rollBack(
+            PreviousRun run, NodeSet fleet, List<UnknownOutcomeAction.UserDecision> decisions, RunListener listener)
+            throws UsageException, IOException {
+        run.requireUncommitted(catalog);
+        run.requireSecrets(true);
+        // The journal records which command stopped the run. Nobody repeats that command, so it has no options.
+        var command = SuggestedCommand.of("rollback", run.runId()).format(SuggestedCommand.Invocation.NONE);
+        var cause = new RunEvent.StopCause.StopRequested("`" + command + "`");
+        return isSuperseded(run, fleet, listener)
+                ? continueRun(run, fleet, listener, executor -> executor.rollBackSupersededRun(cause))
+                : continueRun(run, fleet, listener, executor -> executor.rollBack(cause, decisions));
+    }
+
+    /** Also queries the hosts, because another controller may have executed the later run. */
+    private boolean isSuperseded(PreviousRun run, NodeSet fleet, RunListener listener) throws IOException {
+        if (store.findSupersedingRun(run.runId()).isPresent()) {
+            return true;
+        }
+        var later = new LaterRunGuard(fleet, run.runId(), run.state()).findSupersedingRun();
+        if (later.isPresent()) {
+            store.markSuperseded(run.runId(), later.get());
+            listener.onNotice(
+                    "Run " + later.get()
+                            + " has since restored the cluster without some hosts. Their files and data are rolled back, but no service is started. A member that starts by itself, at boot or through a running kubelet, is not part of the new cluster, so keep clients away from it until it rejoins.");
+        }
+        return later.isPresent();
+    }
+
+    private RunResult continueRun(
+            PreviousRun run, NodeSet fleet, RunListener listener, Function<RunExecutor, RunOutcome> operation)
+            throws UsageException, IOException {
+        run.startEvent()
+                .call()
+                .supplementaryPlanDataOrEmpty()
+                .listMissingPlugins(catalog)
+                .forEach(plugin -> listener.onNotice(
+                        "the run was started with the plugin " + plugin + ", but that version is not loaded"));
+        RunSecrets.of(run.events()).distribute(run.secrets(), fleet);
+        var events = new ArrayList<>(run.events());
+        var result = executeFromJournal(run, events, fleet, listener, operation);
+        new AbandonedRunTracker(store).markRunsOverwrittenBy(result, events, fleet, listener::onNotice);
+        runFinallySection(result, run.startEvent().call(), run.secrets(), listener);
+        new RunRetention(catalog, store, clock).removeExpiredRuns(result, events, fleet, listener::onNotice);
+        return result;
+    }
+
+    private RunResult executeFromJournal(
+            PreviousRun run,
+            List<RunEvent> events,
+            NodeSet fleet,
+            RunListener listener,
+            Function<RunExecutor, RunOutcome> operation)
+            throws UsageException, IOException {
+        var id = run.runId();
+        var interrupt = new RunCancellationSignal();
+        try (var lock = run.lock().isPresent() ? run.lock().get() : RunLock.acquire(store, id, clock);
+                var journal = JournalFile.open(store.journalPath(id))) {
+            if (run.hasEnded()) {
+                throw new UsageException("run " + id + " has already finished; there is nothing to do");
+            }
+            // The hosts refuse an abandoned run only while they have the journals of both runs.
+            var overwriting = store.findOverwritingRun(id);
+            if (overwriting.isPresent() && !(store.hasArtifacts(id) && store.hasArtifacts(overwriting.get()))) {
+                throw new UsageException("run " + id + " is abandoned, because the later run " + overwriting.get()
+                        + " has changed the same paths. To get another state, apply a runbook again");
+            }
+            // Another process may have continued the run while the caller was waiting for confirmation.
+            if (store.readEvents(id).map(List::size).orElse(0) != run.events().size()) {
+                throw new UsageException("another process has continued run " + id
+                        + " in the meantime, so this command made no changes; run "
+                        + SuggestedCommand.of("runs", "show", id).inBackticks() + " to see the current state");
+            }
+            try (var _ = listener.onRunStarted(fleet, interrupt)) {
+                lock.watchForStopRequest(interrupt, listener);
+                var claim =
+                        run.getLockRequestUsedForTakeover().orElseGet(() -> run.createLockRequestForNextEpoch(clock));
+                if (run.getLockRequestUsedForTakeover().isEmpty()) {
+                    copyEventsTo(events, journal)
+                            .append(RunOwnershipTransfer.createResumeEvent(run.startEvent(), claim, clock));
+                }
+                var executor = new RunExecutor(
+                        fleet,
+                        copyEventsTo(events, journal),
+                        listener,
+                        clock,
+                        interrupt,
+                        claim,
+                        run.state(),
+                        store::hasEnded,
+                        listener::confirm);
+                executor.setLocalJournalCheck(store::hasJournalOf);
+                store.findUntrustedPlanDigest(id).ifPresent(executor::requireStoredPlan);
+                var outcome = lock.adjustForTakeover(operation.apply(executor));
+                return new RunResult(id, outcome, executor.lockedHosts(), List.of());
+            }
+        }
+    }
+}

@@ -1,0 +1,441 @@
+package dev.runbook.engine.controller;
+
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.api.step.RunIdentity;
+import dev.runbook.engine.formats.text.Secrets;
+import dev.runbook.engine.language.PrerequisiteRunbook;
+import dev.runbook.engine.language.ProbeResults;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.inventory.HostListParser;
+import dev.runbook.engine.language.inventory.InventoryFingerprint;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.language.inventory.SecretResolver;
+import dev.runbook.engine.language.lint.Linter;
+import dev.runbook.engine.language.playbooks.Playbooks;
+import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.engine.runtime.facts.FactProvider;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
+import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.PlanRule;
+import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.engine.runtime.plan.StepRequirementCollector;
+import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
+import dev.runbook.engine.runtime.planfile.StalePlanCheck;
+import dev.runbook.engine.transport.LocalFileReader;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeSet;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Loads a runbook, connects to the hosts, gathers facts, and builds the plan. Changes nothing. */
+final class PlanPreparer {
+
+    private final Engine engine;
+    private final RunbookLoadRequest request;
+    private final boolean strict;
+    private final PlanListener listener;
+    private final ControllerFileAccess files;
+    private final List<FactProvider> providers;
+    private final List<PlanRule> rules;
+    private final HostFactGatherer hostFacts = new HostFactGatherer();
+
+    /**
+     * Supplies the probe results that the plan depends on, so that they can be checked for changes before the plan is
+     * applied.
+     */
+    private Supplier<List<SupplementaryPlanData.RecordedProbeResult>> probeChecks = List::of;
+
+    private Supplier<List<String>> probeNotices = List::of;
+
+    PlanPreparer(Engine engine, RunbookLoadRequest request, boolean strict, PlanListener listener) {
+        this.engine = engine;
+        this.request = request.withVariablesNextToRunbook();
+        this.strict = strict;
+        this.listener = listener;
+        this.files = new LocalFileReader(request.environment().remote());
+        this.providers = engine.catalog().extensions(FactProvider.class);
+        this.rules = engine.catalog().extensions(PlanRule.class);
+    }
+
+    PlanResult prepare(RunIdentity run) throws UsageException {
+        if (request.inventories().isEmpty()) {
+            throw new UsageException("no inventory specified; pass -i FILE or -i [USER@]HOST");
+        }
+        providers.forEach(provider -> provider.listPrefetchTasks(request, files).forEach(this::prefetch));
+        return switch (new RunbookLoader(engine.catalog()).load(request)) {
+            case RunbookLoadResult.LoadFailure failed -> {
+                var source = PrerequisiteRunbook.findRunbookThatCreatesMissingInput(request, failed);
+                // A file from which another file is derived is checked by the runbook that reads it.
+                List<Problem> inputFileProblems = List.of();
+                if (failed.partialResult().isPresent()
+                        && source.flatMap(first -> first.input().fromIf()).isEmpty()) {
+                    inputFileProblems = checkInputFiles(failed.partialResult().get());
+                }
+                if (inputFileProblems.isEmpty() && source.isPresent()) {
+                    yield handleMissingInput(source.get(), failed, run);
+                }
+                var all = new ArrayList<>(failed.problems());
+                all.addAll(inputFileProblems);
+                yield new PlanResult.InvalidInput(all);
+            }
+            case RunbookLoadResult.LoadedRunbook loaded ->
+                loaded.runbook().usesHostFacts() ? addHostFactsAndPlan(loaded, run) : probeAndPlan(loaded, run);
+        };
+    }
+
+    private PlanResult addHostFactsAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run)
+            throws UsageException {
+        var hosts = findTargetHosts(loaded).stream()
+                .filter(host ->
+                        !host.isImplicitLocalhost() && !loaded.unreachable().contains(host.name()))
+                .toList();
+        if (hosts.isEmpty() || engine.connector().isSimulated(hosts)) {
+            listener.onNotice("Host facts are not recorded; assuming Debian 13 on x86_64.");
+            hostFacts.assumeSamples(hosts);
+        } else {
+            try (var fleet = engine.connector().open(hosts)) {
+                var problems = hostFacts.gather(fleet);
+                if (!problems.isEmpty()) {
+                    return new PlanResult.PreflightFailure(withInventoryWarnings(loaded, problems));
+                }
+            }
+        }
+        return switch (new RunbookLoader(engine.catalog()).applyHostFacts(request, loaded, hostFacts.toVariables())) {
+            case RunbookLoadResult.LoadFailure failed -> new PlanResult.InvalidInput(failed.problems());
+            case RunbookLoadResult.LoadedRunbook expanded -> probeAndPlan(expanded, run);
+        };
+    }
+
+    /** Runs the runbook's probes, expands the runbook again with their results, and builds the plan. */
+    private PlanResult probeAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run) throws UsageException {
+        if (loaded.runbook().probes().isEmpty()) {
+            return lintAndPlan(loaded, run);
+        }
+        var probes = new ProbeRunner(loaded, run.id());
+        if (!probes.problems().isEmpty()) {
+            return new PlanResult.InvalidInput(probes.problems());
+        }
+        ProbeResults results;
+        if (probes.hosts().isEmpty() || engine.connector().isSimulated(probes.hosts())) {
+            results = probes.collectSampleResults();
+        } else if (listener.isProbeExecutionAllowed() || listener.confirmProbes(probes.describeCommands())) {
+            try (var fleet = engine.connector().open(probes.hosts())) {
+                results = probes.run(fleet);
+            }
+        } else {
+            return new PlanResult.InvalidInput(List.of(Problem.at(
+                    loaded.runbook().probes().getFirst().call().position(),
+                    "probes-not-allowed",
+                    "cannot plan this runbook without permission to run the commands of its \"probes\" section on the hosts",
+                    "review the probes. Then add --run-probes to `plan`, or confirm them when `apply` asks. Use"
+                            + " --simulate to plan with their sample output")));
+        }
+        if (!probes.problems().isEmpty()) {
+            return new PlanResult.PreflightFailure(probes.problems());
+        }
+        probeChecks = () -> probes.listProbeResultChecks(results);
+        probeNotices = () -> probes.describeMaskedResults(results);
+        return switch (new RunbookLoader(engine.catalog()).applyProbeResults(request, loaded, results)) {
+            case RunbookLoadResult.LoadFailure failed -> new PlanResult.InvalidInput(failed.problems());
+            case RunbookLoadResult.LoadedRunbook expanded -> lintAndPlan(expanded, run);
+        };
+    }
+
+    private PlanResult lintAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run) throws UsageException {
+        var lint = new Linter(engine.catalog()).lint(loaded);
+        if (!loaded.runbook().hasAnsibleContent() || lint.hasErrors()) {
+            return checkAndPlan(loaded, lint, run);
+        }
+        Optional<RunbookLoadResult> expanded;
+        var secrets = new SecretResolver(loaded.inventory(), Secrets.of(loaded.inputs()));
+        try (var reader = new PlaybookHostReader(
+                Optional.of(engine.connector()), hostFacts, secrets, listener.isProbeExecutionAllowed())) {
+            expanded = Playbooks.expand(engine.catalog(), request, loaded, reader, run);
+        } catch (PlaybookHostReader.UnreadableHostException e) {
+            return new PlanResult.PreflightFailure(withInventoryWarnings(loaded, e.problems));
+        }
+        return switch (expanded.orElse(null)) {
+            case null -> new PlanPreparer(engine, request.with(Playbooks.ESCALATION), strict, listener).prepare(run);
+            case RunbookLoadResult.LoadFailure failed -> new PlanResult.InvalidInput(failed.problems());
+            case RunbookLoadResult.LoadedRunbook steps -> checkAndPlan(steps, lint, run);
+        };
+    }
+
+    private PlanResult checkAndPlan(RunbookLoadResult.LoadedRunbook loaded, Linter.LintResult lint, RunIdentity run)
+            throws UsageException {
+        var files = checkInputFiles(loaded);
+        if (lint.hasErrors()) {
+            listener.onNotice("Run "
+                    + SuggestedCommand.of("validate", "--explain", "RULE").inBackticks()
+                    + " to see what a rule means and how to suppress it.");
+        }
+        if (lint.hasErrors() || !files.isEmpty()) {
+            var all = new ArrayList<>(lint.problems());
+            all.addAll(files);
+            return new PlanResult.InvalidInput(all);
+        }
+        listener.onProblems(lint.problems());
+        var fleet = engine.connector().open(findTargetHosts(loaded));
+        SimulatedNodeFactory.notifyIfHostsAreSimulated(fleet, listener::onNotice);
+        var identity = fleet.isSimulated() ? RunIdentityGenerator.addSimulatedSuffix(run) : run;
+        return runPhaseAndDisconnectOnFailure(fleet, () -> plan(loaded, fleet, identity));
+    }
+
+    interface PlanningTask {
+        PlanResult run() throws UsageException;
+    }
+
+    /** Runs a planning phase, and closes the host connections unless the phase returns a prepared plan. */
+    static PlanResult runPhaseAndDisconnectOnFailure(NodeSet fleet, PlanningTask phase) throws UsageException {
+        PlanResult result = null;
+        try {
+            result = phase.run();
+            return result;
+        } finally {
+            if (!(result instanceof PlanResult.PreparedPlan)) {
+                fleet.close();
+            }
+        }
+    }
+
+    /** Reads a file in the background while the runbook loads, because reading gigabytes takes seconds. */
+    private void prefetch(Path file, Runnable read) {
+        if (!Files.isRegularFile(file)) {
+            return;
+        }
+        Thread.ofPlatform()
+                .daemon()
+                .name("file-prefetch")
+                // Ignore the error here, because the step that reads the file later reports the same error.
+                .uncaughtExceptionHandler((_, _) -> {})
+                .start(() -> {
+                    try (var _ = listener.onFileRead(file)) {
+                        read.run();
+                    }
+                });
+    }
+
+    private PlanResult handleMissingInput(
+            PrerequisiteRunbook source, RunbookLoadResult.LoadFailure failed, RunIdentity run) throws UsageException {
+        var readable = failed.partialResult().orElseThrow();
+        var lint = new Linter(engine.catalog()).lint(readable);
+        if (lint.hasErrors()) {
+            return new PlanResult.InvalidInput(lint.problems());
+        }
+        var targetRun = engine.connector().isSimulated(findTargetHosts(readable))
+                ? RunIdentityGenerator.addSimulatedSuffix(run)
+                : run;
+        var file = targetRun.artifacts().resolve(source.input().name() + ".db");
+        return new PlanResult.MissingInput(source, file, failed.problems());
+    }
+
+    /**
+     * Checks the input files before connecting to any host, because a missing or invalid file is a usage error
+     * rather than a host problem.
+     */
+    private List<Problem> checkInputFiles(RunbookLoadResult.LoadedRunbook loaded) {
+        var problems = StepRequirementCollector.findFileProblems(loaded, files);
+        return problems.isEmpty()
+                ? rules.stream()
+                        .flatMap(rule -> rule.checkInputs(loaded, files).stream())
+                        .toList()
+                : problems;
+    }
+
+    private PlanResult plan(RunbookLoadResult.LoadedRunbook loaded, NodeSet opened, RunIdentity run)
+            throws UsageException {
+        var groups = loaded.inventory().listHostsByGroup();
+        var fleet = SimulatedNodeFactory.withoutUnreachableHosts(opened, loaded.unreachable(), groups);
+        var gathered = gatherFacts(loaded, fleet, groups);
+        return switch (UnreachableHostPolicy.decideWhetherToProceed(
+                loaded, gathered.facts(), gathered.unreachable(), strict)) {
+            case UnreachableHostPolicy.UnreachableHostDecision.AbortDecision(var problems) ->
+                new PlanResult.PreflightFailure(withInventoryWarnings(loaded, problems));
+            case UnreachableHostPolicy.UnreachableHostDecision.ProceedDecision(var facts, var skippedHostWarnings) ->
+                buildPlan(loaded, retainReachableNodes(fleet, facts), run, facts, skippedHostWarnings);
+        };
+    }
+
+    private List<FactProvider> findRequiredProviders(RunbookLoadResult.LoadedRunbook loaded) {
+        return providers.stream()
+                .filter(provider ->
+                        loaded.selectedSteps().stream().anyMatch(step -> provider.isRequiredBy(loaded, step)))
+                .toList();
+    }
+
+    private FactCollector.Result gatherFacts(
+            RunbookLoadResult.LoadedRunbook loaded, NodeSet fleet, Map<String, List<String>> groups) {
+        var gatherers = findRequiredProviders(loaded).stream()
+                .map(provider -> provider.createGathererForRunbook(fleet, loaded))
+                .toList();
+        try (var progress = listener.onFactGathering(fleet)) {
+            return FactCollector.collectFacts(
+                    fleet,
+                    groups,
+                    fleet.findVirtualClock().orElse(engine.clock()),
+                    gatherers,
+                    progress::onHostFinished);
+        }
+    }
+
+    private PlanResult buildPlan(
+            RunbookLoadResult.LoadedRunbook loaded,
+            NodeSet fleet,
+            RunIdentity run,
+            Facts facts,
+            List<Problem> skippedHostWarnings)
+            throws UsageException {
+        var sources = new FactProvider.FactSources(fleet, fleet.isSimulated(), files, run.planned());
+        var resolver = new SecretResolver(loaded.inventory(), Secrets.of(loaded.inputs()));
+        Facts all;
+        try {
+            all = FactCollector.addRequestedFacts(
+                    facts,
+                    StepRequirementCollector.collectFactRequests(loaded, facts, files),
+                    findRequiredProviders(loaded),
+                    sources,
+                    resolver);
+        } catch (FactProvider.UnfulfilledRequestException e) {
+            return new PlanResult.PreflightFailure(List.of(e.problem()));
+        }
+        return switch (Planner.plan(engine.catalog(), loaded, all, run, files, skippedHostWarnings)) {
+            case Planner.PlanningResult.RejectedPlan(var problems) -> new PlanResult.PreflightFailure(problems);
+            case Planner.PlanningResult.SuccessfulPlan(var runbookPlan) -> {
+                var plan = runbookPlan;
+                for (var preflight : engine.catalog().extensions(PlanPreflight.class)) {
+                    plan = preflight.completePlanFromHosts(plan, fleet);
+                }
+                var inaccessible = fleet.isSimulated() ? List.<Problem>of() : checkControllerAccess(plan);
+                if (!inaccessible.isEmpty()) {
+                    yield new PlanResult.PreflightFailure(inaccessible);
+                }
+                if (strict
+                        && !UnreachableHostPolicy.filterSkippedHostWarnings(plan.warnings())
+                                .isEmpty()) {
+                    yield new PlanResult.PreflightFailure(
+                            UnreachableHostPolicy.promoteSkipWarningsToErrors(plan.warnings()));
+                }
+                var finallyProblems = new LinkedHashSet<Problem>();
+                var finalActions = new FinallySectionPlanner(loaded, plan, files, finallyProblems::add).planActions();
+                if (!finallyProblems.isEmpty()) {
+                    yield new PlanResult.InvalidInput(List.copyOf(finallyProblems));
+                }
+                PluginUsage.requireReadableActions(plan, engine.catalog());
+                var matchedSecrets = RunSecrets.findMatchedSecrets(all);
+                var secretProblems = new ArrayList<Problem>();
+                var secrets = resolver.resolve(
+                        RunSecrets.of(
+                                        plan,
+                                        new SupplementaryPlanData(
+                                                finalActions,
+                                                probeChecks.get(),
+                                                Map.of(),
+                                                SupplementaryPlanData.NONE.plugins(),
+                                                matchedSecrets))
+                                .listSecretNames(),
+                        secretProblems::add);
+                if (!secretProblems.isEmpty()) {
+                    yield new PlanResult.InvalidInput(secretProblems);
+                }
+                var supplement = new SupplementaryPlanData(
+                        finalActions,
+                        Stream.concat(hostFacts.streamChecks(), probeChecks.get().stream())
+                                .toList(),
+                        RunSecrets.computeSecretChecksums(plan, secrets),
+                        PluginUsage.listExternalPlugins(plan, engine.catalog()),
+                        matchedSecrets);
+                probeNotices.get().forEach(listener::onNotice);
+                listener.onProblems(plan.warnings());
+                listener.onPlan(plan);
+                yield new PlanResult.PreparedPlan(
+                        fleet,
+                        plan,
+                        describeInvocation(loaded, plan).withSupplementaryPlanData(supplement),
+                        new StalePlanCheck(engine.catalog()).computeFingerprints(plan.facts()),
+                        () -> InventoryFingerprint.of(loaded.inventory()),
+                        files,
+                        false,
+                        secrets);
+            }
+        };
+    }
+
+    /** Adds the inventory warnings, because an ignored setting may be the reason why a host is unreachable. */
+    private static List<Problem> withInventoryWarnings(
+            RunbookLoadResult.LoadedRunbook loaded, List<Problem> unreachable) {
+        var all = new ArrayList<>(loaded.warnings());
+        all.addAll(unreachable);
+        return all;
+    }
+
+    /** Returns the connections to the reachable hosts, and closes the other connections. */
+    private static NodeSet retainReachableNodes(NodeSet fleet, Facts reached) {
+        var nodes = new LinkedHashMap<String, Node>();
+        fleet.nodes().forEach((name, node) -> {
+            if (reached.hosts().containsKey(name)) {
+                nodes.put(name, node);
+            } else {
+                node.close();
+            }
+        });
+        return new NodeSet(nodes);
+    }
+
+    private List<Problem> checkControllerAccess(Plan plan) throws UsageException {
+        var problems = new ArrayList<Problem>();
+        for (var preflight : engine.catalog().extensions(PlanPreflight.class)) {
+            problems.addAll(preflight.checkControllerAccess(plan, engine.connector()));
+        }
+        return problems;
+    }
+
+    /** Returns the run's arguments for the journal, so that the run can be resumed. Secrets are omitted. */
+    private RunEvent.RunInvocation describeInvocation(RunbookLoadResult.LoadedRunbook loaded, Plan plan)
+            throws UsageException {
+        Map<String, String> included = new LinkedHashMap<>();
+        for (var file : loaded.runbook().includedFiles()) {
+            included.put(file.toString(), LocalFileHash.computeSha256(file));
+        }
+        var workingDirectory = request.environment().workingDirectory();
+        return new RunEvent.RunInvocation(
+                workingDirectory.resolve(request.runbook()).toString(),
+                request.inventories().stream()
+                        .map(path -> HostListParser.makeInventoryPathAbsolute(path, request.environment()))
+                        .toList(),
+                RecordedArguments.of(request, loaded).values(),
+                plan.run().artifacts().toString(),
+                Optional.of(LocalFileHash.computeSha256(workingDirectory.resolve(request.runbook()))),
+                included,
+                LocalFileHash.hashFiles(request.inventories().stream()
+                        .map(workingDirectory::resolve)
+                        .toList()));
+    }
+
+    /** Returns the hosts that any step runs on, reads from or is delegated to, in inventory order. */
+    private static List<InventoryHost> findTargetHosts(RunbookLoadResult.LoadedRunbook loaded) {
+        var hostNames = new LinkedHashSet<>(StepRequirementCollector.findOtherHosts(loaded));
+        loaded.runbook()
+                .probes()
+                .forEach(probe -> probe.hosts()
+                        .selectHostsWithinLimit(loaded.inventory(), loaded.limit())
+                        .forEach(host -> hostNames.add(host.name())));
+        loaded.selectedSteps().forEach(step -> loaded.selectHostsOf(step).forEach(host -> hostNames.add(host.name())));
+        loaded.selectedSteps()
+                .forEach(step -> loaded.selectExecutingHosts(step).forEach(host -> hostNames.add(host.name())));
+        return loaded.inventory().findHosts(hostNames);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.runbook.engine.controller;
+
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.language.inventory.SecretResolver;
+import dev.runbook.engine.language.playbooks.HostReader;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/** Reads from hosts for the expansion of a playbook. It connects to a host only when that is needed. */
+final class PlaybookHostReader implements HostReader, AutoCloseable {
+    /** Ends an expansion because a host cannot be read. */
+    static final class UnreadableHostException extends IllegalStateException {
+        final transient List<Problem> problems;
+
+        UnreadableHostException(List<Problem> problems) {
+            this.problems = problems;
+        }
+    }
+
+    private final Optional<HostConnector> connector;
+    private final HostFactGatherer facts;
+    private final SecretResolver secrets;
+    private final boolean allowsCommands;
+    private final SequencedMap<String, Node> nodes = new LinkedHashMap<>();
+
+    /** Creates a reader. Without a connector, every host is a simulated Debian host. */
+    PlaybookHostReader(
+            Optional<HostConnector> connector, HostFactGatherer facts, SecretResolver secrets, boolean allowsCommands) {
+        this.connector = connector;
+        this.facts = facts;
+        this.secrets = secrets;
+        this.allowsCommands = allowsCommands;
+    }
+
+    private Optional<NodeSet> open(List<InventoryHost> hosts) {
+        try {
+            if (connector.isEmpty() || connector.get().isSimulated(hosts)) {
+                return Optional.empty();
+            }
+            var missing = hosts.stream()
+                    .filter(host -> !nodes.containsKey(host.name()))
+                    .toList();
+            if (!missing.isEmpty()) {
+                nodes.putAll(connector.get().open(missing).nodes());
+            }
+        } catch (UsageException e) {
+            throw new UnreadableHostException(
+                    List.of(Problem.onCommandLine("unreachable", String.valueOf(e.getMessage()), "")));
+        }
+        var selected = new LinkedHashMap<String, Node>();
+        hosts.forEach(host -> selected.put(host.name(), nodes.get(host.name())));
+        return Optional.of(new NodeSet(selected));
+    }
+
+    @Override
+    public Map<String, Map<String, Object>> gatherFacts(List<InventoryHost> hosts) {
+        open(hosts)
+                .ifPresentOrElse(
+                        fleet -> {
+                            var problems = facts.gather(fleet);
+                            if (!problems.isEmpty()) {
+                                throw new UnreadableHostException(problems);
+                            }
+                        },
+                        () -> facts.assumeSamples(hosts));
+        return facts.toValues();
+    }
+
+    @Override
+    public Optional<CommandResult> read(InventoryHost host, RunCommandAction command) {
+        return open(List.of(host)).flatMap(fleet -> {
+            var node = fleet.node(host.name());
+            var names = command.streamSecretNames().toList();
+            var problems = new ArrayList<Problem>();
+            node.setSecrets(secrets.resolve(names, problems::add).filterByName(names));
+            var result = problems.isEmpty()
+                    ? node.executeReadOnlyActionWithoutLock(command)
+                    : new ActionResult.NotStartedResult();
+            if (result instanceof ActionResult.UndeliveredResult
+                    || result instanceof ActionResult.UnknownOutcomeResult) {
+                problems.add(Problem.onHost(
+                        host.name(),
+                        "unreachable",
+                        result.findFailure().orElseThrow().summary(),
+                        "if the host is down, pass `--unreachable " + host.name() + "` to continue without it"));
+            }
+            if (!problems.isEmpty()) {
+                throw new UnreadableHostException(problems);
+            }
+            return result instanceof ActionResult.SuccessResult success ? success.output() : Optional.empty();
+        });
+    }
+
+    @Override
+    public boolean allowsCommands() {
+        return allowsCommands;
+    }
+
+    @Override
+    public void close() {
+        new NodeSet(nodes).close();
+    }
+}

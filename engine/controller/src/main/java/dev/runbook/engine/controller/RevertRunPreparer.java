@@ -1,0 +1,120 @@
+package dev.runbook.engine.controller;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.inventory.HostListParser;
+import dev.runbook.engine.language.inventory.Inventory;
+import dev.runbook.engine.language.inventory.InventoryFingerprint;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.language.inventory.SecretResolver;
+import dev.runbook.engine.language.inventory.pattern.HostPatternParser;
+import dev.runbook.engine.runtime.execute.RevertPlanBuilder;
+import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
+import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.engine.transport.LocalFileReader;
+import dev.runbook.engine.transport.NodeSet;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Prepares the run that takes back a finished run from the records on its hosts. Changes nothing. */
+record RevertRunPreparer(Engine engine, PreviousRun earlier, RunbookLoadRequest request, PlanListener listener) {
+    PlanResult prepare() throws UsageException {
+        var loaded = RunbookLoader.loadInventory(request.withValues(List.of()));
+        var inventory = loaded.inventory();
+        var problems = new ArrayList<Problem>(loaded.problems());
+        var resolver = new SecretResolver(inventory, RunbookLoader.loadSecrets(request, problems::add));
+        var hosts = new ArrayList<>(earlier.startEvent().hosts());
+        request.limit().ifPresent(pattern -> hosts.retainAll(selectHosts(pattern, inventory, problems)));
+        request.unreachable().ifPresent(pattern -> hosts.removeAll(selectHosts(pattern, inventory, problems)));
+        if (hosts.isEmpty()) {
+            problems.add(Problem.onCommandLine(
+                    "no-hosts",
+                    "no host of run " + earlier.runId() + " is selected",
+                    "choose from " + String.join(", ", earlier.startEvent().hosts())));
+        }
+        if (problems.stream().anyMatch(Problem::isError)) {
+            return new PlanResult.InvalidInput(problems);
+        }
+        var fleet =
+                new InventoryHostConnector(request, engine.connector(), listener).openForRun(earlier.runId(), hosts);
+        return fleet.isEmpty()
+                ? new PlanResult.InvalidInput(List.of())
+                : PlanPreparer.runPhaseAndDisconnectOnFailure(
+                        fleet.get(), () -> plan(fleet.get(), inventory, resolver));
+    }
+
+    private static List<String> selectHosts(String pattern, Inventory inventory, List<Problem> problems) {
+        var selection =
+                new HostPatternParser(problems::add).parseArgument(pattern).map(parsed -> parsed.select(inventory));
+        selection.ifPresent(found -> problems.addAll(found.problems()));
+        return selection.stream()
+                .flatMap(found -> found.hosts().stream())
+                .map(InventoryHost::name)
+                .toList();
+    }
+
+    /** A plan that was read from one host must not decide what runs on a host that stores another plan. */
+    private void requireOwnPlans(NodeSet fleet) throws UsageException {
+        try {
+            var digest = engine.store().findUntrustedPlanDigest(earlier.runId());
+            for (var host : digest.isEmpty() ? Set.<String>of() : fleet.nodes().keySet()) {
+                if (!fleet.node(host).hasPersistentLockAndJournal()
+                        || !digest.equals(RunOwnershipTransfer.readStoredPlanDigest(fleet, host, earlier.runId()))) {
+                    throw new UsageException(host + " does not store the plan of run " + earlier.runId()
+                            + " that was read from another host; leave out " + host + " with --limit");
+                }
+            }
+        } catch (NodeUnreachableException | IOException e) {
+            throw new UsageException("cannot compare the plans that the hosts store: " + e.getMessage());
+        }
+    }
+
+    private PlanResult plan(NodeSet fleet, Inventory inventory, SecretResolver resolver) throws UsageException {
+        var gathered =
+                FactCollector.collectFacts(fleet, inventory.listHostsByGroup(), engine.clock(), List.of(), _ -> {});
+        if (!gathered.unreachable().isEmpty()) {
+            return new PlanResult.PreflightFailure(gathered.unreachable());
+        }
+        requireOwnPlans(fleet);
+        var identity = RunIdentityGenerator.createRunIdentity(engine.store(), engine.clock());
+        return switch (new RevertPlanBuilder(fleet, earlier.runId(), earlier.state())
+                .build(identity, gathered.facts())) {
+            case Planner.PlanningResult.RejectedPlan(var problems) -> new PlanResult.PreflightFailure(problems);
+            case Planner.PlanningResult.SuccessfulPlan(var plan) -> {
+                var inventories = request.inventories().stream()
+                        .map(path -> HostListParser.makeInventoryPathAbsolute(path, request.environment()))
+                        .toList();
+                var call = new RunEvent.RunInvocation(
+                        earlier.startEvent().call().runbookFile(),
+                        inventories,
+                        earlier.startEvent().call().inputs().containsKey("ansible_become")
+                                ? Map.of("ansible_become", "true")
+                                : Map.of(),
+                        identity.artifacts().toString());
+                var needed = RunSecrets.of(plan, call);
+                // The check that follows reports the missing secrets.
+                var secrets = resolver.resolve(needed.listSecretNames(), _ -> {});
+                needed.requireSecretsForExecution(earlier.runId(), secrets);
+                listener.onProblems(plan.warnings());
+                listener.onPlan(plan);
+                yield new PlanResult.PreparedPlan(
+                        fleet,
+                        plan,
+                        call,
+                        new LinkedHashMap<>(),
+                        () -> InventoryFingerprint.of(inventory),
+                        new LocalFileReader(),
+                        false,
+                        secrets);
+            }
+        };
+    }
+}

@@ -1,0 +1,32 @@
+package dev.runbook.engine.controller;
+
+import dev.runbook.api.model.ConfirmationPrompt;
+import dev.runbook.engine.runtime.execute.RunCancellationSignal;
+import dev.runbook.engine.runtime.execute.RunObserver;
+import dev.runbook.engine.transport.NodeSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/** Receives the events of a run, and answers the confirmation prompts of its steps. */
+@FunctionalInterface
+public interface RunListener extends RunObserver {
+    /** Answers the confirmation prompt of a step. The default implementation declines. */
+    default Future<Boolean> confirm(ConfirmationPrompt question) {
+        return CompletableFuture.completedFuture(false);
+    }
+
+    /**
+     * Called before the engine first writes to the journal or to a host.
+     *
+     * @param interrupt stops or rolls back the run, and can be used from any thread
+     */
+    default ProgressTracker onRunStarted(NodeSet fleet, RunCancellationSignal interrupt) {
+        return ProgressTracker.NONE;
+    }
+
+    /** Called when the engine starts to check that the locked hosts still match the plan. */
+    default ProgressTracker onDriftCheckStarted(Set<String> hosts) {
+        return ProgressTracker.NONE;
+    }
+}

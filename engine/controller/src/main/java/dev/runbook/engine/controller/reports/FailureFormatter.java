@@ -1,0 +1,169 @@
+package dev.runbook.engine.controller.reports;
+
+import dev.runbook.api.model.OperationFailure;
+import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
+import dev.runbook.engine.runtime.text.MultiHostOutputLine;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Renders a failure as text that states what failed, where and why. */
+public record FailureFormatter(OutputStyle style) {
+
+    public List<String> renderStopCause(StopCause cause) {
+        return switch (cause) {
+            case StopCause.ActionFailed failed -> {
+                var lines = new ArrayList<String>();
+                lines.add(style.red("failed") + " on " + failed.host() + ", step " + (failed.step() + 1) + " ("
+                        + failed.stepName() + "): " + describeFailure(failed.action()));
+                lines.addAll(renderFailureDetails(failed.failure()));
+                yield lines;
+            }
+            case StopCause.HostLost lost ->
+                List.of(style.red("connection lost") + " to " + lost.host() + " in step " + (lost.step() + 1) + " ("
+                        + lost.stepName() + "): " + lost.reason());
+            case StopCause.StopRequested requested -> List.of(style.yellow("reason") + ": " + requested.by());
+        };
+    }
+
+    /** Returns the outcome of a run in one line, for the heading of a report. */
+    public static String describeOutcome(RunOutcome outcome, List<RunEvent> events) {
+        return switch (outcome) {
+            case RunOutcome.SuccessOutcome _ -> "Succeeded";
+            case RunOutcome.RolledBackOutcome rolledBack ->
+                rolledBack.remainingChanges().isEmpty()
+                        ? "Rolled back: all hosts are in their original state"
+                        : "Rolled back: every step with an undo was undone";
+            case RunOutcome.InterruptedOutcome interrupted ->
+                "Interrupted: " + FollowUpCommandSuggester.describeInterruptedRun(interrupted, events);
+            case RunOutcome.LockLostOutcome _ -> "Taken over: another controller now owns the run";
+            case RunOutcome.StoppedAtCheckpointOutcome stopped ->
+                (stopped.paused() ? "Paused" : "Partly applied") + ": " + describeChangesNotRolledBack(stopped);
+            case RunOutcome.ManualInterventionOutcome _ -> "Manual intervention required";
+            case RunOutcome.DecisionRequiredOutcome _ ->
+                "Decision required: check on the hosts whether the commands with an unknown result were executed";
+            case RunOutcome.NotStartedOutcome _ -> "Not started: no host was changed";
+        };
+    }
+
+    /** Describes a complete rollback in a sentence without a final period. */
+    public static String describeRollback(List<String> remainingChanges) {
+        return remainingChanges.isEmpty()
+                ? "All hosts were rolled back to their original state"
+                : "Every step with an undo was undone";
+    }
+
+    /** Warns that a second apply does not make up for the handlers of a run that has ended at a command. */
+    public static String describeLostNotifications() {
+        return "A change that is already in place notifies no handler in the next run. If a handler was still due,"
+                + " such as a restart, perform it yourself.";
+    }
+
+    /** Describes where a rollback has stopped, and which hosts keep changes. */
+    public static String describeChangesNotRolledBack(RunOutcome.StoppedAtCheckpointOutcome stopped) {
+        if (!stopped.atCommand()) {
+            return describeChangesNotRolledBack(stopped.checkpoint(), stopped.changedHosts());
+        }
+        return "the changes up to step " + (stopped.checkpoint() + 1) + " remain"
+                + (stopped.changedHosts().isEmpty() ? "" : " on " + String.join(", ", stopped.changedHosts()))
+                + ", because the command of that step has no undo";
+    }
+
+    /** Describes which hosts keep the changes that a run made before a checkpoint. */
+    public static String describeChangesNotRolledBack(int checkpoint, List<String> changedHosts) {
+        return "the changes up to the checkpoint at step " + (checkpoint + 1) + " remain"
+                + (changedHosts.isEmpty() ? "" : " on " + String.join(", ", changedHosts));
+    }
+
+    /** Renders the reason why a run did not succeed. Returns an empty list for a successful run. */
+    public List<String> renderOutcome(RunOutcome outcome) {
+        return switch (outcome) {
+            case RunOutcome.SuccessOutcome _ -> List.of();
+            case RunOutcome.RolledBackOutcome(var cause, var remains) ->
+                Stream.concat(renderStopCause(cause).stream(), renderRemainingChanges(remains).stream())
+                        .toList();
+            case RunOutcome.StoppedAtCheckpointOutcome stopped -> {
+                var lines = new ArrayList<>(renderStopCause(stopped.cause()));
+                lines.addAll(renderRemainingChanges(stopped.remainingChanges()));
+                if (stopped.atCommand()) {
+                    lines.add(style.yellow("note") + ": " + describeLostNotifications());
+                }
+                yield lines;
+            }
+            case RunOutcome.InterruptedOutcome(var cause, var _) -> renderStopCause(cause);
+            case RunOutcome.LockLostOutcome(var by) -> List.of("  " + by);
+            case RunOutcome.ManualInterventionOutcome stuck -> renderFailedActions(stuck.unresolvedActions());
+            case RunOutcome.DecisionRequiredOutcome(var inDoubt) ->
+                inDoubt.stream()
+                        .flatMap(action -> renderCommandWithUnknownOutcome(action).stream())
+                        .toList();
+            case RunOutcome.NotStartedOutcome(var reasons) -> renderFailedActions(reasons);
+        };
+    }
+
+    /** Renders an outcome for a report. If a rollback has stopped at a command, adds how to take back the earlier steps. */
+    public List<String> renderOutcomeWithRevert(RunOutcome outcome, List<RunEvent> events) {
+        var lines = new ArrayList<>(renderOutcome(outcome));
+        RunHistory.findFirst(events, RunEvent.RunBegan.class)
+                .flatMap(began -> new FollowUpCommandSuggester(began.run(), events).suggestRevertOfKeptSteps())
+                .ifPresent(revert -> lines.add("next: " + revert.command() + "   " + revert.purpose()));
+        return lines;
+    }
+
+    /** Converts an action description such as "stop nginx" to an error message such as "could not stop nginx". */
+    public static String describeFailure(String action) {
+        if (action.startsWith("run ")) {
+            // "could not run" would suggest that the command did not start.
+            return action.substring("run ".length()) + " failed";
+        }
+        return action.startsWith("wait until ")
+                ? "gave up waiting" + action.substring("wait".length())
+                : "could not " + action;
+    }
+
+    public List<String> renderRemainingChanges(List<String> differences) {
+        return differences.stream()
+                .map(difference -> style.yellow("not undone") + ": " + difference)
+                .toList();
+    }
+
+    /** Formats failed actions grouped by cause, so that each cause is printed only once. */
+    public List<String> renderFailedActions(List<RunOutcome.UnresolvedAction> actions) {
+        var byCause = new LinkedHashMap<OperationFailure, Map<String, List<String>>>();
+        for (var action : actions) {
+            byCause.computeIfAbsent(action.failure(), _ -> new TreeMap<>())
+                    .computeIfAbsent(action.host(), _ -> new ArrayList<>())
+                    .add(describeFailure(action.action()) + style.dim("  [" + action.step() + "]"));
+        }
+        var lines = new ArrayList<String>();
+        byCause.forEach((cause, byHost) -> {
+            MultiHostOutputLine.mergeLinesAcrossHosts(byHost).forEach(line -> lines.add("  " + line.format()));
+            lines.addAll(renderFailureDetails(cause));
+        });
+        return lines;
+    }
+
+    /** Renders a command that has no recorded result, so it may or may not have run. */
+    public List<String> renderCommandWithUnknownOutcome(UnknownOutcomeAction action) {
+        return List.of("  " + action.host() + ": may have run fully or partially: "
+                + action.program().describe().replaceFirst("^run ", "")
+                + style.dim("  [step " + (action.step() + 1) + ", " + action.stepName() + "]"));
+    }
+
+    /** Renders the reason for a failure and the details of the failed command, one item per line. */
+    public static List<String> renderFailureDetails(OperationFailure failure) {
+        var lines = new ArrayList<String>();
+        lines.add("    because: " + failure.summary());
+        failure.command().ifPresent(command -> lines.add("    command: " + command));
+        failure.exitCode().ifPresent(code -> lines.add("    status:  " + code));
+        failure.stderr().lines().forEach(line -> lines.add("    stderr:  " + line));
+        return lines;
+    }
+}

@@ -1,0 +1,204 @@
+package dev.runbook.engine.controller.reports;
+
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
+import dev.runbook.engine.runtime.execute.RevertScheduler;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Suggests the next CLI commands for a run, based on its journal. All output formats use these suggestions, so that
+ * they never suggest a command that would be rejected.
+ */
+public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
+    public FollowUpCommandSuggester {
+        events = List.copyOf(events);
+    }
+
+    /**
+     * A CLI command that is suggested after a run.
+     *
+     * @param condition what the user must do or check first, or an empty string
+     * @param purpose an infinitive phrase, such as "to continue"
+     */
+    public record FollowUp(String condition, SuggestedCommand command, String purpose) {}
+
+    public boolean isRunCommitted() {
+        return events.stream().anyMatch(RunEvent.RunCommitted.class::isInstance);
+    }
+
+    /** Returns whether {@code runbook revert} applies: the run has passed its commit step, and a plugin can revert it. */
+    public boolean canRevert() {
+        return isRunCommitted() && findEffectOfRevertCommand().isPresent();
+    }
+
+    private Optional<String> findEffectOfRevertCommand() {
+        return ReportExtension.streamInstalled()
+                .flatMap(extension -> extension.describeRevert(this).stream())
+                .findFirst();
+    }
+
+    /** Returns the plan in the journal, or a plan without steps if the journal has none. */
+    public RunPlan plan() {
+        return JournalFile.replayEvents(events).plan().orElse(new RunPlan(List.of()));
+    }
+
+    /**
+     * Returns whether the run's plan has a step with the given property, such as restoring data, that acts on at least
+     * one host.
+     */
+    public boolean hasStepWithExecutionRole(StepExecutionRole role) {
+        return plan().steps().stream()
+                .filter(step -> step.roles().contains(role))
+                .flatMap(step -> step.actions().values().stream())
+                .anyMatch(actions -> !actions.isEmpty());
+    }
+
+    /**
+     * Returns the {@code runbook resume} and {@code runbook rollback} commands that apply to an unfinished run,
+     * formatted for use in a sentence.
+     */
+    public String formatResumeOrRollbackCommands(String... options) {
+        var resume = SuggestedCommand.of("resume", run).with(options);
+        var rollback = SuggestedCommand.of("rollback", run).with(options);
+        return resume.inBackticks() + (isRunCommitted() ? "" : " or " + rollback.inBackticks());
+    }
+
+    /** Returns the suggested next commands for the outcome of a run, with the most common command first. */
+    public List<FollowUp> suggestCommandsFor(RunOutcome outcome) {
+        var resume = SuggestedCommand.of("resume", run);
+        var steps = new ArrayList<FollowUp>();
+        switch (outcome) {
+            case RunOutcome.SuccessOutcome _, RunOutcome.RolledBackOutcome _, RunOutcome.NotStartedOutcome _ -> {}
+            case RunOutcome.InterruptedOutcome interrupted -> {
+                steps.add(new FollowUp("", resume, isRollingBack() ? "to continue the rollback" : "to continue"));
+                if (interrupted.rollbackBlocker().isEmpty()) {
+                    steps.addAll(suggestRollback());
+                }
+            }
+            case RunOutcome.StoppedAtCheckpointOutcome stopped -> {
+                suggestRevertOfKeptSteps().ifPresent(steps::add);
+                if (stopped.paused()) {
+                    steps.add(new FollowUp("fix the cause, then", resume, "to retry from the checkpoint"));
+                    steps.addAll(suggestRollback());
+                }
+            }
+            case RunOutcome.LockLostOutcome _ ->
+                steps.add(new FollowUp(
+                        "wait for the other runbook controller to finish. Use this command only if that controller has"
+                                + " stopped or `runbook unlock` has released its lock",
+                        resume,
+                        "to continue"));
+            case RunOutcome.ManualInterventionOutcome stuck -> {
+                steps.add(new FollowUp(
+                        "fix the problems listed above, then run this command",
+                        resume,
+                        stuck.committed() ? "to complete the run" : "to continue the rollback"));
+                steps.addAll(stuck.committed() ? suggestRevert() : suggestSkippingUnreachableHosts(stuck));
+            }
+            case RunOutcome.DecisionRequiredOutcome(var inDoubt) -> {
+                var decisions = inDoubt.stream()
+                        .map(action -> (action.step() + 1) + ":" + action.host())
+                        .distinct()
+                        .flatMap(action -> Stream.of("--assume-done", action))
+                        .toList();
+                steps.add(new FollowUp(
+                        "check on the hosts whether each action completed. For each action that did not, replace"
+                                + " --assume-done with --assume-not-done in this command",
+                        resume.with(decisions),
+                        "to continue"));
+                steps.addAll(suggestRollback());
+            }
+        }
+        // Simulated hosts are lost when the runbook process exits, so a simulated run cannot be resumed.
+        return run.endsWith("-sim") ? List.of() : steps;
+    }
+
+    /** Suggests a revert if the run has ended at a command without an undo, and earlier steps can be taken back. */
+    public Optional<FollowUp> suggestRevertOfKeptSteps() {
+        var state = JournalFile.replayEvents(events);
+        if (run.endsWith("-sim")
+                || state.phase() != RunState.RunPhase.ENDED
+                || state.findStoppingCommand().isEmpty()
+                || RevertScheduler.findObstacle(run, state).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(new FollowUp(
+                "",
+                SuggestedCommand.of("revert", run),
+                "to take back the earlier steps, but not the commands without an undo"));
+    }
+
+    /** Returns a one-line description of an interrupted run, for use in summaries. */
+    public static String describeInterruptedRun(RunOutcome.InterruptedOutcome interrupted, List<RunEvent> events) {
+        return new FollowUpCommandSuggester("", events).isRunCommitted()
+                        || interrupted.rollbackBlocker().isPresent()
+                ? "the run can only be resumed"
+                : "the run can be resumed or rolled back";
+    }
+
+    private boolean isRollingBack() {
+        return JournalFile.replayEvents(events).phase() == RunState.RunPhase.BACKWARD;
+    }
+
+    private List<FollowUp> suggestRollback() {
+        return isRunCommitted() || isRollingBack()
+                ? List.of()
+                : List.of(new FollowUp("", SuggestedCommand.of("rollback", run), describeEffectOfRollbackCommand()));
+    }
+
+    /** Describes the effect of {@code runbook rollback} on a run, such as "to roll back all hosts". */
+    public String describeEffectOfRollbackCommand() {
+        var state = JournalFile.replayEvents(events);
+        if (state.canCommandStopRollback()) {
+            return "to roll back as far as the commands without an undo allow";
+        }
+        return state.findLastCheckpoint()
+                .map(step -> "to end the run at the checkpoint at step " + (step + 1))
+                .orElse("to roll back all hosts");
+    }
+
+    private List<FollowUp> suggestRevert() {
+        return canRevert()
+                ? List.of(new FollowUp("", SuggestedCommand.of("revert", run), describeEffectOfRevertCommand()))
+                : List.of();
+    }
+
+    /** Describes the effect of {@code runbook revert} on a run for which {@link #canRevert} is true. */
+    public String describeEffectOfRevertCommand() {
+        return findEffectOfRevertCommand().orElseThrow();
+    }
+
+    /** Returns whether a run with {@code --unreachable} gets the locks, which requires that every reachable host is rolled back. */
+    public boolean canNewRunTakeOver(RunOutcome.ManualInterventionOutcome stuck) {
+        return stuck.unreachable()
+                .containsAll(PendingRollbackHostFinder.findHostsWithChanges(JournalFile.replayEvents(events)));
+    }
+
+    private List<FollowUp> suggestSkippingUnreachableHosts(RunOutcome.ManualInterventionOutcome stuck) {
+        var hosts = String.join(",", new TreeSet<>(stuck.unreachable()));
+        if (hosts.isEmpty()) {
+            return List.of();
+        }
+        if (!canNewRunTakeOver(stuck)) {
+            return List.of(new FollowUp(
+                    "if the rollback still cannot finish without " + hosts,
+                    SuggestedCommand.of("unlock", "--force").withInventory(),
+                    "to give up the run, and undo its remaining changes yourself"));
+        }
+        return List.of(new FollowUp(
+                "if you cannot bring " + hosts
+                        + " back online, repeat the original command on this machine with --unreachable",
+                SuggestedCommand.of("apply", "...", "--unreachable", hosts),
+                "to skip the unreachable hosts"));
+    }
+}

@@ -1,0 +1,71 @@
+package dev.runbook.engine.controller.reports;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Probe;
+import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Adds a plugin's knowledge to the general reports. A plugin declares its implementation in {@code META-INF/services}.
+ * Reports show every action and probe without an extension, so all methods are optional.
+ *
+ * <p>This interface is internal, and may change in any release.
+ */
+public interface ReportExtension {
+
+    /**
+     * A value that a probe verifies.
+     *
+     * @param actual the different value that a failed probe found, or empty if the value is unknown
+     * @param matched whether the value is known to be as predicted although the probe failed
+     */
+    record VerifiedValue(String label, String predicted, Optional<String> actual, boolean matched) {
+        public VerifiedValue(String label, String predicted) {
+            this(label, predicted, Optional.empty(), false);
+        }
+    }
+
+    /** A file that an action saves for the operator, either on the controller or on the action's host. */
+    record SavedFile(String path, boolean onController, String description) {}
+
+    /** Returns the extensions of the installed plugins. */
+    static Stream<ReportExtension> streamInstalled() {
+        return Catalog.installed().extensions(ReportExtension.class).stream();
+    }
+
+    /** Returns a new tracker for one run. Reports show the downtime of only one service: the first with a tracker. */
+    default Optional<DowntimeTracker> createDowntimeTracker() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the rows that a probe adds to the verification table of an HTML report.
+     *
+     * @param mismatches the unexpected values by name if the probe failed, otherwise an empty map
+     */
+    default List<VerifiedValue> listVerifiedValues(Probe probe, Map<String, String> mismatches) {
+        return List.of();
+    }
+
+    /** Returns the lines that summarize the checks of a successful run. */
+    default List<String> summarizeVerification(List<RunEvent> events) {
+        return List.of();
+    }
+
+    /** Returns the file that an action adds to the retained artifacts of a run. */
+    default Optional<SavedFile> findSavedFile(Action action) {
+        return Optional.empty();
+    }
+
+    /**
+     * Describes the effect of {@code runbook revert} on a committed run as an infinitive phrase, such as "to return to
+     * the previous version". Returns empty if the plugin cannot revert the run.
+     */
+    default Optional<String> describeRevert(FollowUpCommandSuggester run) {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,245 @@
+package dev.runbook.engine.controller.reports;
+
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.runtime.journal.RollbackScope;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.text.PlanFormatter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Renders the progress of a run, with one line for each step and one line for each host that finishes the step. */
+public final class RunProgressFormatter {
+    private final OutputStyle style;
+    private int steps;
+    private Optional<Integer> checkpoint = Optional.empty();
+    private Verbosity verbosity = Verbosity.NORMAL;
+
+    /** The heading of the current step, until the step has something to report. */
+    private List<String> withheldHeading = List.of();
+
+    private final Map<String, HostProgress> hosts = new HashMap<>();
+    private final Map<Integer, String> names = new HashMap<>();
+
+    private record HostProgress(int finished, int total, Duration elapsed) {}
+
+    public RunProgressFormatter(OutputStyle style, int steps) {
+        this.style = style;
+        this.steps = steps;
+    }
+
+    /** How much of a run is rendered. */
+    public enum Verbosity {
+        /** Only messages and failures, each below the heading of its step. */
+        QUIET,
+        /** Every step that has something to do. */
+        NORMAL,
+        /** Every step, and the output of successful commands. */
+        DETAILED
+    }
+
+    public void setVerbosity(Verbosity verbosity) {
+        this.verbosity = verbosity;
+    }
+
+    /** Returns the progress lines to print for a journal event. Many events produce no output. */
+    public List<String> render(RunEvent event) {
+        var lines = renderEvent(event);
+        if (event instanceof RunEvent.StepIntended intended) {
+            withheldHeading = isShown(intended) ? List.of() : lines;
+            return withheldHeading.isEmpty() ? lines : List.of();
+        }
+        if (event instanceof RunEvent.ActionEnded && !lines.isEmpty()) {
+            lines = Stream.concat(withheldHeading.stream(), lines.stream()).toList();
+            withheldHeading = List.of();
+        }
+        return verbosity == Verbosity.QUIET && event instanceof RunEvent.CommitBegan ? List.of() : lines;
+    }
+
+    private boolean isShown(RunEvent.StepIntended step) {
+        return switch (verbosity) {
+            case QUIET -> false;
+            case NORMAL ->
+                step.actions().values().stream()
+                        .anyMatch(actions -> !actions.isEmpty() || step.roles().contains(StepExecutionRole.CHECKPOINT));
+            case DETAILED -> true;
+        };
+    }
+
+    private List<String> renderEvent(RunEvent event) {
+        return switch (event) {
+            case RunEvent.RunBegan began -> List.of(style.bold("Run " + began.run()) + ": " + began.runbook());
+            case RunEvent.RunPlanned planned -> {
+                // When a run is resumed, its steps are known only from the journal.
+                steps = planned.plan().steps().size();
+                planned.plan().steps().forEach(step -> names.put(step.index(), step.name()));
+                yield List.of();
+            }
+            case RunEvent.StepIntended intended -> renderStepStart(intended);
+            case RunEvent.StepResumed resumed -> renderStepResumed(resumed);
+            case RunEvent.InDoubtResolved resolved ->
+                List.of(formatStepHeading(resolved.step()) + resolved.host() + ": " + describeActionStatus(resolved)
+                        + ", according to " + resolved.by());
+            case RunEvent.ActionEnded ended ->
+                Stream.of(
+                                renderNote(ended.host(), ended.result()),
+                                renderActionResult(ended).stream().toList(),
+                                verbosity == Verbosity.DETAILED
+                                        ? renderCommandOutput(ended.result())
+                                        : List.<String>of())
+                        .flatMap(List::stream)
+                        .toList();
+            case RunEvent.StepsReleased _, RunEvent.StepsWithdrawn _ -> List.of();
+            case RunEvent.StepEnded _, RunEvent.RunCommitted _, RunEvent.RunEnded _ -> List.of();
+            case RunEvent.CommitBegan commit ->
+                List.of(formatStepHeading(commit.step()) + style.yellow("Commit: " + PlanFormatter.COMMIT_NOTE));
+            case RunEvent.RetryBegan _ -> List.of(style.yellow("Retrying the steps after the last checkpoint."));
+            case RunEvent.StepUndoBegan began ->
+                List.of(formatStepHeading(began.step())
+                        + style.yellow("rolling back")
+                        + (names.containsKey(began.step()) ? ": " + names.get(began.step()) : ""));
+            case RunEvent.UndoEnded ended ->
+                renderUndoResult(ended).map(List::of).orElseGet(() -> renderNote(ended.host(), ended.result()));
+            case RunEvent.RollbackBegan began -> {
+                var lines = new ArrayList<String>(new FailureFormatter(style).renderStopCause(began.cause()));
+                lines.add(style.yellow(describeRollback(began.scope())));
+                yield lines;
+            }
+        };
+    }
+
+    private String describeRollback(Optional<RollbackScope> scope) {
+        var stop = scope.flatMap(RollbackScope::stopStep);
+        if (stop.isPresent()) {
+            return "Rolling back only the steps after step " + (stop.get() + 1) + ", whose command has no undo.";
+        }
+        if (checkpoint.isPresent()) {
+            return "Rolling back to the checkpoint at step " + (checkpoint.get() + 1) + ".";
+        }
+        return scope.isPresent()
+                ? "Rolling back every step that has an undo."
+                : "Rolling back all hosts to their original state.";
+    }
+
+    private List<String> renderStepStart(RunEvent.StepIntended intended) {
+        hosts.clear();
+        names.put(intended.step(), intended.name());
+        intended.actions()
+                .forEach((host, actions) -> hosts.put(host, new HostProgress(0, actions.size(), Duration.ZERO)));
+        if (intended.actions().isEmpty()) {
+            return List.of(style.dim("[skipped] " + intended.name()));
+        }
+        if (intended.roles().contains(StepExecutionRole.CHECKPOINT)) {
+            checkpoint = Optional.of(intended.step());
+            return List.of(formatStepHeading(intended.step())
+                    + intended.name()
+                    + style.dim("  (" + PlanFormatter.CHECKPOINT_NOTE + ")"));
+        }
+        var idle = intended.actions().values().stream().allMatch(List::isEmpty);
+        return List.of(
+                formatStepHeading(intended.step()) + intended.name() + (idle ? style.dim("  (nothing to do)") : ""));
+    }
+
+    private List<String> renderStepResumed(RunEvent.StepResumed resumed) {
+        hosts.clear();
+        withheldHeading = List.of();
+        resumed.actions()
+                .forEach((host, actions) -> hosts.put(host, new HostProgress(0, actions.size(), Duration.ZERO)));
+        return List.of(
+                formatStepHeading(resumed.step()) + names.getOrDefault(resumed.step(), "") + style.dim("  (resumed)"));
+    }
+
+    private static String describeActionStatus(RunEvent.InDoubtResolved resolved) {
+        return switch (resolved.status()) {
+            case DONE -> "the action completed";
+            case ALREADY_DONE -> "the change was already in place before the run";
+            case FAILED -> "the action failed";
+            case NOT_STARTED -> "the action was not performed";
+            case UNDONE -> "the action was undone";
+            case IN_DOUBT -> "the result of the action is unknown";
+        };
+    }
+
+    /** Returns the heading of a step. The total number of steps is omitted if the plan is unknown. */
+    private String formatStepHeading(int step) {
+        return style.bold("[" + (step < 9 ? " " : "") + (step + 1) + (steps == 0 ? "" : "/" + steps) + "]") + " ";
+    }
+
+    private Optional<String> renderUndoResult(RunEvent.UndoEnded ended) {
+        return ended.result().succeeded() || ended.result() instanceof ActionResult.NotStartedResult
+                ? Optional.empty()
+                : Optional.of(formatHostLine(
+                        ended.host(), style.red("not undone"), ended.result().took()));
+    }
+
+    private List<String> renderNote(String host, ActionResult result) {
+        return result instanceof ActionResult.SuccessResult success
+                ? success.note().stream()
+                        .flatMap(String::lines)
+                        .map(line -> "        " + host + ": " + style.yellow(line))
+                        .toList()
+                : List.of();
+    }
+
+    /** Returns the indented output of a successful command, including an exit status other than 0. */
+    static List<String> renderCommandOutput(ActionResult result) {
+        var lines = new ArrayList<String>();
+        if (result instanceof ActionResult.SuccessResult success) {
+            success.output().ifPresent(output -> {
+                output.listOutputLines().forEach(line -> lines.add("          | " + line));
+                if (output.code() != 0) {
+                    lines.add("          exit status " + output.code());
+                }
+            });
+        }
+        return lines;
+    }
+
+    private Optional<String> renderActionResult(RunEvent.ActionEnded ended) {
+        var before = hosts.get(ended.host());
+        if (before == null) {
+            return Optional.empty();
+        }
+        var now = new HostProgress(
+                before.finished() + 1,
+                before.total(),
+                before.elapsed().plus(ended.result().took()));
+        hosts.put(ended.host(), now);
+        return switch (ended.result()) {
+            case ActionResult.SuccessResult _, ActionResult.UnchangedResult _ ->
+                now.finished() == now.total() && verbosity != Verbosity.QUIET
+                        ? Optional.of(formatHostLine(
+                                ended.host(),
+                                ended.result() instanceof ActionResult.UnchangedResult(var _, var reason)
+                                                && reason.isPresent()
+                                        ? style.dim(reason.get())
+                                        : style.green("ok"),
+                                now.elapsed()))
+                        : Optional.empty();
+            case ActionResult.FailedResult _,
+                    ActionResult.PreconditionFailedResult _,
+                    ActionResult.UndeliveredResult _,
+                    ActionResult.LockLostResult _ ->
+                Optional.of(formatHostLine(ended.host(), style.red("failed"), now.elapsed()));
+            case ActionResult.UnknownOutcomeResult _ ->
+                Optional.of(formatHostLine(ended.host(), style.red("in doubt"), now.elapsed()));
+            case ActionResult.NotStartedResult _ -> Optional.empty();
+        };
+    }
+
+    /**
+     * Formats a host's result line without String.format, which would parse the format string for each of thousands of
+     * lines.
+     */
+    private static String formatHostLine(String host, String result, Duration took) {
+        long tenths = (took.toMillis() + 50) / 100;
+        return "        " + host + " ".repeat(Math.max(0, 20 - host.length())) + " " + result + "  " + tenths / 10 + "."
+                + tenths % 10 + "s";
+    }
+}

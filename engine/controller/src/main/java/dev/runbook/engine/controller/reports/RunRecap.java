@@ -1,0 +1,116 @@
+package dev.runbook.engine.controller.reports;
+
+import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunState;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a run did to each host, in inventory order. A host can be in several lists, for example if it failed and was
+ * rolled back.
+ *
+ * @param changed the hosts on which a change of the run remains or may remain
+ * @param unchanged the hosts that are in no other list
+ */
+public record RunRecap(List<String> changed, List<String> unchanged, List<String> failed, List<String> rolledBack) {
+    /** Returns the recap, or empty if the run did not start or another process knows how it ended. */
+    public static Optional<RunRecap> of(List<RunEvent> events, RunOutcome outcome) {
+        if (outcome instanceof RunOutcome.NotStartedOutcome || outcome instanceof RunOutcome.LockLostOutcome) {
+            return Optional.empty();
+        }
+        var state = JournalFile.replayEvents(events);
+        var undoneSteps = outcome instanceof RunOutcome.RolledBackOutcome
+                        || outcome instanceof RunOutcome.StoppedAtCheckpointOutcome
+                ? state.undoableSteps().keySet()
+                : Set.<Integer>of();
+        var changed = new HashSet<String>();
+        var rolledBack = new HashSet<String>();
+        state.steps()
+                .forEach((number, step) -> step.actions().forEach((host, actions) -> {
+                    for (int index = 0; index < actions.size(); index++) {
+                        var action = actions.get(index);
+                        var status = step.status(host, index);
+                        boolean isUndone = status == RunState.ActionStatus.UNDONE;
+                        // A transfer only stages a file for a later action.
+                        boolean isChange =
+                                action.hasEffectToUndo() && !action.isTransfer() && !action.isDeclaredUnchanged();
+                        if (isChange && (isUndone || status.hasBegun())) {
+                            boolean remains = !isUndone
+                                    && (!undoneSteps.contains(number)
+                                            || action.rollbackStrategy() instanceof RollbackStrategy.PermanentChange);
+                            (remains ? changed : rolledBack).add(host);
+                        }
+                    }
+                }));
+        if (outcome instanceof RunOutcome.ManualInterventionOutcome stuck) {
+            // A partial rollback must not look like a finished one.
+            stuck.unresolvedActions().forEach(action -> rolledBack.remove(action.host()));
+            rolledBack.removeAll(stuck.unreachable());
+        }
+        var history = RunHistory.of(events);
+        var failed = findFailedHosts(history, state);
+        var hosts = history.timelinesByHost().keySet();
+        return Optional.of(new RunRecap(
+                hosts.stream().filter(changed::contains).toList(),
+                hosts.stream()
+                        .filter(host -> !changed.contains(host) && !failed.contains(host) && !rolledBack.contains(host))
+                        .toList(),
+                hosts.stream().filter(failed::contains).toList(),
+                hosts.stream().filter(rolledBack::contains).toList()));
+    }
+
+    private static Set<String> findFailedHosts(RunHistory history, RunState state) {
+        var failed = new HashSet<String>();
+        if (state.cause().orElse(null) instanceof RunEvent.StopCause.HostLost lost) {
+            failed.add(lost.host());
+        }
+        state.steps()
+                .forEach((number, step) -> history.getActionRecordsByHost(number)
+                        .forEach((host, records) -> {
+                            for (int index = 0;
+                                    index
+                                            < Math.min(
+                                                    records.size(),
+                                                    step.actionsOn(host).size());
+                                    index++) {
+                                var record = records.get(index);
+                                // The host's journal may have shown later that an action whose result was lost had
+                                // succeeded.
+                                boolean isResolved = Set.of(
+                                                RunState.ActionStatus.DONE, RunState.ActionStatus.ALREADY_DONE)
+                                        .contains(step.status(host, index));
+                                if (record.state() == ActionState.UNDO_FAILED
+                                        || record.result()
+                                                .filter(ActionResult::isIgnoredFailure)
+                                                .isPresent()
+                                        || (!isResolved
+                                                && record.result()
+                                                        .flatMap(ActionResult::findFailure)
+                                                        .isPresent())) {
+                                    failed.add(host);
+                                }
+                            }
+                        }));
+        return failed;
+    }
+
+    public String format() {
+        return "Recap: "
+                + String.join(
+                        ", ",
+                        formatGroup(changed, "changed"),
+                        unchanged.size() + " unchanged",
+                        formatGroup(failed, "failed"),
+                        formatGroup(rolledBack, "rolled back"));
+    }
+
+    private static String formatGroup(List<String> hosts, String label) {
+        return hosts.size() + " " + label + (hosts.isEmpty() ? "" : " (" + String.join(", ", hosts) + ")");
+    }
+}

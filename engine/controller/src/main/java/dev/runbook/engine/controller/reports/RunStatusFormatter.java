@@ -1,0 +1,65 @@
+package dev.runbook.engine.controller.reports;
+
+import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
+import dev.runbook.engine.runtime.journal.StepState;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Describes a run's active step and what each host is doing or waiting for, based on the journal. */
+public final class RunStatusFormatter {
+    private RunStatusFormatter() {}
+
+    /** Describes the current status of a run, such as {@code at step 3, wait-for: web1: wait until ...}. */
+    public static String describeRunStatus(List<RunEvent> events) {
+        var state = JournalFile.replayEvents(events);
+        var activeStep = state.steps().keySet().stream()
+                .filter(step -> !state.finished().contains(step))
+                .reduce((_, later) -> later);
+        return switch (state.phase()) {
+            case NEW -> "starting";
+            case ENDED -> "releasing the host locks at the end of the run";
+            case PAUSED -> "paused at a checkpoint";
+            case BACKWARD -> "rolling back" + describeRollbackStep(events);
+            case FORWARD, COMMITTING, COMMITTED ->
+                activeStep
+                        .map(step -> "at step " + (step + 1) + ", "
+                                + describeActiveStep(
+                                        Optional.ofNullable(state.steps().get(step))
+                                                .orElseThrow()))
+                        .orElseGet(() -> describeNextStep(state));
+        };
+    }
+
+    private static String describeRollbackStep(List<RunEvent> events) {
+        return RunHistory.findFirst(events.reversed(), RunEvent.StepUndoBegan.class)
+                .map(event -> ", at step " + (event.step() + 1) + " on " + String.join(", ", event.hosts()))
+                .orElse("");
+    }
+
+    private static String describeActiveStep(StepState step) {
+        var text = new StringBuilder(step.name());
+        new TreeMap<>(step.actions())
+                .forEach((host, actions) -> IntStream.range(0, actions.size())
+                        .filter(index -> step.status(host, index) == ActionStatus.IN_DOUBT)
+                        .mapToObj(actions::get)
+                        .filter(action -> action.direction().appliesToNormalRun())
+                        .findFirst()
+                        .ifPresent(action -> text.append("; " + host + ": " + action.describe())));
+        return text.toString();
+    }
+
+    private static String describeNextStep(RunState state) {
+        return state.plan().stream()
+                .flatMap(plan -> plan.steps().stream())
+                .filter(step -> !state.finished().contains(step.index()))
+                .findFirst()
+                .map(step -> "before step " + (step.index() + 1) + ", " + step.name()
+                        + (step.question().isPresent() ? ", waiting for confirmation" : ""))
+                .orElse("before the first step of the run");
+    }
+}

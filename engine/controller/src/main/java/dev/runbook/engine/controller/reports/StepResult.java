@@ -1,0 +1,119 @@
+package dev.runbook.engine.controller.reports;
+
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.OperationFailure;
+import dev.runbook.engine.runtime.execute.PlanJournalConverter;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.plan.Plan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/**
+ * The result of one step.
+ *
+ * @param index the zero-based position in the plan
+ * @param type the step type, such as {@code wait-for}
+ * @param hosts the result for each host, in plan order
+ */
+public record StepResult(int index, String name, String type, SequencedMap<String, HostResult> hosts) {
+    public enum StepProgress {
+        NOT_REACHED,
+        PARTIAL,
+        FAILED,
+        DONE
+    }
+
+    /**
+     * The result of a step on one host.
+     *
+     * @param actions the number of planned actions
+     * @param duration the total duration of the host's actions
+     * @param rolledBack whether any of the host's actions was undone
+     */
+    public record HostResult(
+            int actions,
+            StepProgress progress,
+            Duration duration,
+            Optional<FailedAction> failed,
+            boolean rolledBack,
+            Optional<FailedAction> failedUndo) {}
+
+    /** A failed action, identified by its one-line description. */
+    public record FailedAction(String action, OperationFailure failure) {}
+
+    public StepResult {
+        hosts = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(hosts));
+    }
+
+    /**
+     * Returns the results of all planned steps. If there is no plan, returns the results of the steps that were
+     * started.
+     */
+    static List<StepResult> of(Optional<Plan> plan, List<RunEvent> run) {
+        var events = new ArrayList<RunEvent>();
+        plan.map(known ->
+                        PlanJournalConverter.toJournalRecord(known, known.run().planned()))
+                .ifPresent(events::add);
+        events.addAll(run);
+        var history =
+                RunHistory.of(plan.map(known -> List.copyOf(known.hosts())).orElse(List.of()), events);
+        return history.plannedSteps().stream()
+                .map(step -> {
+                    var hosts = new LinkedHashMap<String, HostResult>();
+                    history.getActionRecordsByHost(step.index())
+                            .forEach((host, records) ->
+                                    hosts.put(host, buildHostResult(host, step.index(), records, history, run)));
+                    return new StepResult(step.index(), step.name(), step.type(), hosts);
+                })
+                .toList();
+    }
+
+    private static HostResult buildHostResult(
+            String host, int step, List<ActionRecord> records, RunHistory history, List<RunEvent> run) {
+        var failed = records.stream()
+                .flatMap(record -> findFailure("", record, record.result()).stream())
+                .findFirst()
+                .or(() -> findConnectionLoss(host, step, run));
+        return new HostResult(
+                (int) records.stream()
+                        .filter(record -> record.action().direction().appliesToNormalRun())
+                        .count(),
+                failed.isPresent()
+                        ? StepProgress.FAILED
+                        : history.isFinished(step)
+                                ? StepProgress.DONE
+                                : history.computeStepDuration(step).isPresent()
+                                        ? StepProgress.PARTIAL
+                                        : StepProgress.NOT_REACHED,
+                records.stream()
+                        .flatMap(record -> record.result().stream())
+                        .map(ActionResult::took)
+                        .reduce(Duration.ZERO, Duration::plus),
+                failed,
+                records.stream().anyMatch(record -> record.undo().isPresent()),
+                records.stream()
+                        .flatMap(record -> findFailure("undo: ", record, record.undo()).stream())
+                        .findFirst());
+    }
+
+    private static Optional<FailedAction> findFailure(
+            String prefix, ActionRecord record, Optional<ActionResult> result) {
+        return result.flatMap(ActionResult::findFailure)
+                .map(reason -> new FailedAction(prefix + record.action().describe(), reason));
+    }
+
+    private static Optional<FailedAction> findConnectionLoss(String host, int step, List<RunEvent> run) {
+        return run.stream()
+                .filter(event -> event instanceof RunEvent.RollbackBegan(var _, RunEvent.StopCause.HostLost lost, var _)
+                        && lost.host().equals(host)
+                        && lost.step() == step)
+                .map(event -> ((RunEvent.StopCause.HostLost) ((RunEvent.RollbackBegan) event).cause()).reason())
+                .map(reason -> new FailedAction("reach the host", OperationFailure.of(reason)))
+                .findFirst();
+    }
+}

@@ -1,0 +1,315 @@
+package dev.runbook.engine.controller.reports.html;
+
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.controller.reports.FailureFormatter;
+import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
+import dev.runbook.engine.controller.reports.RunHistoryFormatter;
+import dev.runbook.engine.runtime.execute.PendingRollbackHostFinder;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The outcome and the recommended next steps, shown at the top of an HTML report.
+ *
+ * @param title a headline of a few words
+ * @param next the next steps, in the order in which the reader should consider them
+ */
+public record ReportSummary(
+        Severity severity, String title, String text, String nextHeading, List<Recommendation> next) {
+    /** The severity of a report's summary, which determines its color. The summary text also states the severity. */
+    public enum Severity {
+        GOOD,
+        WARNING,
+        BAD,
+        NEUTRAL
+    }
+
+    /** A next step that a report recommends to the user. The CLI command may be an empty string. */
+    public record Recommendation(String text, String command) {
+        Recommendation(String text, SuggestedCommand command) {
+            this(text, command.toString());
+        }
+
+        Recommendation(String text) {
+            this(text, "");
+        }
+    }
+
+    public ReportSummary(Severity severity, String title, String text, List<Recommendation> next) {
+        this(severity, title, text, "Next steps", next);
+    }
+
+    static ReportSummary of(RunReportData data) {
+        var verdict = summarizeOutcome(data);
+        return data.isSimulated() && verdict.severity != Severity.GOOD
+                ? new ReportSummary(
+                        verdict.severity,
+                        verdict.title,
+                        verdict.text,
+                        "Next steps if this had been a real run instead of a simulation",
+                        verdict.next)
+                : verdict;
+    }
+
+    private static ReportSummary summarizeOutcome(RunReportData data) {
+        var run = data.run();
+        if (data.outcome().isPresent() && data.outcome().get() instanceof RunOutcome.LockLostOutcome(var by)) {
+            return new ReportSummary(
+                    Severity.WARNING,
+                    "Taken over",
+                    "Another runbook controller has taken over the run: " + by + ".",
+                    List.of(new Recommendation(
+                            "See the journal on the other runbook controller for the outcome of the run.")));
+        }
+        return RunHistoryFormatter.findFinalRunState(data.events())
+                .map(ending -> switch (ending) {
+                    case SUCCEEDED -> summarizeSuccessfulRun(data);
+                    case ROLLED_BACK -> summarizeRolledBackRun(data);
+                    case STUCK -> summarizeRunNeedingIntervention(data);
+                    case PAUSED ->
+                        new ReportSummary(
+                                Severity.WARNING,
+                                "Paused",
+                                describeRollbackCause(data, "") + describeCheckpoint(data)
+                                        + " The hosts remain locked.",
+                                addRollbackRecommendation(
+                                        data,
+                                        new Recommendation(
+                                                "Fix the cause, then retry from the checkpoint:",
+                                                SuggestedCommand.of("resume", run))));
+                    case PARTLY_APPLIED -> summarizePartlyAppliedRun(data);
+                    case INTERRUPTED ->
+                        new ReportSummary(
+                                Severity.WARNING,
+                                "Interrupted",
+                                data.isCommitted()
+                                        ? "The run stopped after the commit, so it can be resumed but not rolled back."
+                                        : "The run stopped before it finished, and its hosts remain locked.",
+                                addRollbackRecommendation(
+                                        data,
+                                        new Recommendation("To resume the run:", SuggestedCommand.of("resume", run))));
+                })
+                .orElseGet(() -> new ReportSummary(
+                        Severity.WARNING,
+                        "Unfinished",
+                        "The journal does not record the end of the run. Either the run is still active, or the"
+                                + " runbook process terminated unexpectedly.",
+                        addRollbackRecommendation(
+                                data,
+                                new Recommendation("To check whether the run is active:", SuggestedCommand.of("runs")),
+                                new Recommendation(
+                                        "To resume the run if it is not active:",
+                                        SuggestedCommand.of("resume", run)))));
+    }
+
+    private static ReportSummary summarizePartlyAppliedRun(RunReportData data) {
+        if (JournalFile.replayEvents(data.events()).findStoppingCommand().isEmpty()) {
+            return new ReportSummary(
+                    Severity.WARNING,
+                    "Partly applied",
+                    describeCheckpoint(data),
+                    List.of(new Recommendation("To change the remaining hosts, apply the runbook again.")));
+        }
+        var next = new ArrayList<Recommendation>();
+        next.add(new Recommendation("Fix the cause. If the commands are safe to repeat, apply the runbook again. "
+                + FailureFormatter.describeLostNotifications()));
+        new FollowUpCommandSuggester(data.run(), data.events())
+                .suggestRevertOfKeptSteps()
+                .ifPresent(revert -> next.add(new Recommendation("Or, " + revert.purpose() + ":", revert.command())));
+        return new ReportSummary(
+                Severity.BAD, "Partly applied", describeRollbackCause(data, "") + describeCheckpoint(data), next);
+    }
+
+    private static String describeCheckpoint(RunReportData data) {
+        var stopped = RunOutcome.StoppedAtCheckpointOutcome.of(
+                findCause(data), JournalFile.replayEvents(data.events()), false);
+        return "Later steps were rolled back, and " + FailureFormatter.describeChangesNotRolledBack(stopped) + "."
+                + describeRemainingChanges(stopped.remainingChanges());
+    }
+
+    /** A journal that was rebuilt from the hosts may lack the cause. */
+    private static RunEvent.StopCause findCause(RunReportData data) {
+        return data.cause().orElse(new RunEvent.StopCause.StopRequested("an earlier controller"));
+    }
+
+    private static String describeRemainingChanges(List<String> changes) {
+        return changes.isEmpty() ? "" : " Not undone: " + String.join("; ", changes) + ".";
+    }
+
+    /** Adds {@code runbook rollback} to the recommended commands if the run can be rolled back. */
+    private static List<Recommendation> addRollbackRecommendation(RunReportData data, Recommendation... first) {
+        var next = new ArrayList<>(List.of(first));
+        boolean denied = data.outcome().orElse(null) instanceof RunOutcome.InterruptedOutcome interrupted
+                && interrupted.rollbackBlocker().isPresent();
+        if (!data.isCommitted() && !denied) {
+            next.add(new Recommendation(
+                    "Or, " + new FollowUpCommandSuggester(data.run(), data.events()).describeEffectOfRollbackCommand()
+                            + ":",
+                    SuggestedCommand.of("rollback", data.run())));
+        }
+        return next;
+    }
+
+    /** Adds {@code runbook revert} to the recommended commands if the run can be reverted. */
+    private static List<Recommendation> addRevertRecommendation(RunReportData data, Recommendation first) {
+        var steps = new FollowUpCommandSuggester(data.run(), data.events());
+        return steps.canRevert()
+                ? List.of(
+                        first,
+                        new Recommendation(
+                                "Only " + steps.describeEffectOfRevertCommand() + ":",
+                                SuggestedCommand.of("revert", data.run())))
+                : List.of(first);
+    }
+
+    private static ReportSummary summarizeSuccessfulRun(RunReportData data) {
+        var next = new ArrayList<Recommendation>();
+        if (data.isSimulated()) {
+            next.add(new Recommendation(
+                    "No action is required. The run was simulated and did not connect to any host."));
+        } else {
+            next.addAll(
+                    addRevertRecommendation(data, new Recommendation("No further action is required for this run.")));
+            if (!RetainedArtifacts.findByHost(data).isEmpty()) {
+                next.add(new Recommendation(
+                        "To remove the files that the run kept, when they are no longer needed:",
+                        SuggestedCommand.of("runs", "clean", data.run())));
+            }
+        }
+        int steps = data.history().plannedSteps().size();
+        var verifiedSuffix = VerificationTableRow.of(data.history()).stream().anyMatch(VerificationTableRow::isEqual)
+                ? ", and the verification found the expected values on every member"
+                : "";
+        return new ReportSummary(
+                Severity.GOOD,
+                "Succeeded",
+                (steps == 1 ? "The step" : "All " + steps + " steps") + " completed" + verifiedSuffix + ".",
+                next);
+    }
+
+    private static ReportSummary summarizeRolledBackRun(RunReportData data) {
+        var retry = new Recommendation("Fix the problem"
+                + data.cause().map(ReportSummary::formatFailedHost).orElse("") + ", then apply the runbook again.");
+        boolean begun = data.events().stream().anyMatch(RunEvent.StepIntended.class::isInstance);
+        if (!begun) {
+            return new ReportSummary(
+                    Severity.WARNING,
+                    "Not started",
+                    "No host was changed. The journal does not record the reason; see the command output.",
+                    List.of(retry));
+        }
+        var remaining = RunOutcome.RolledBackOutcome.of(findCause(data), JournalFile.replayEvents(data.events()))
+                .remainingChanges();
+        boolean requested = data.cause()
+                .filter(RunEvent.StopCause.StopRequested.class::isInstance)
+                .isPresent();
+        return new ReportSummary(
+                Severity.WARNING,
+                "Rolled back",
+                describeRollbackCause(data, "") + FailureFormatter.describeRollback(remaining) + "."
+                        + describeRemainingChanges(remaining),
+                requested
+                        ? List.of(new Recommendation(
+                                "No further action is required. The run was rolled back at the user's request,"
+                                        + " not because of a failure."))
+                        : List.of(retry));
+    }
+
+    private static ReportSummary summarizeRunNeedingIntervention(RunReportData data) {
+        var run = data.run();
+        var hosts = FailedAction.findUnfinishedActions(data).stream()
+                .map(FailedAction::host)
+                .distinct()
+                .toList();
+        boolean undecided = data.outcome().orElse(null) instanceof RunOutcome.DecisionRequiredOutcome;
+        if (data.isCommitted() && !undecided) {
+            return new ReportSummary(
+                    Severity.BAD,
+                    "Manual intervention required",
+                    "The run is committed and cannot be rolled back. Some steps are incomplete"
+                            + formatHostSuffix(hosts) + ".",
+                    addRevertRecommendation(
+                            data,
+                            new Recommendation(
+                                    "Fix the problems listed below, then complete the run:",
+                                    SuggestedCommand.of("resume", run))));
+        }
+        if (data.cause().isEmpty()) {
+            return new ReportSummary(
+                    Severity.BAD,
+                    "Decision required",
+                    "Commands may have run" + formatHostSuffix(hosts) + ", but their results are unknown.",
+                    addRollbackRecommendation(
+                            data,
+                            new Recommendation(
+                                    "Check the hosts, then specify whether each command completed:",
+                                    SuggestedCommand.of("resume", run, "--assume-done", "STEP:HOST"))));
+        }
+        // The journal does not record which hosts were unreachable, so a report that is built from the journal shows a
+        // placeholder for the host names.
+        var down = data.outcome().orElse(null) instanceof RunOutcome.ManualInterventionOutcome stuck
+                ? stuck.unreachable().stream().sorted().toList()
+                : List.of("HOST");
+        var next = new ArrayList<Recommendation>();
+        next.add(new Recommendation(
+                "Fix the problems listed below, then continue the rollback:", SuggestedCommand.of("resume", run)));
+        boolean isNewRunRefused = data.outcome().orElse(null) instanceof RunOutcome.ManualInterventionOutcome stuck
+                && !new FollowUpCommandSuggester(run, data.events()).canNewRunTakeOver(stuck);
+        if (!down.isEmpty() && !isNewRunRefused) {
+            next.add(new Recommendation(
+                    "To proceed without " + String.join(", ", down) + " if the connection cannot be restored:",
+                    SuggestedCommand.of("apply", "...", "--unreachable", String.join(",", down))));
+        }
+        return new ReportSummary(
+                Severity.BAD,
+                "Manual intervention required",
+                describeRollbackCause(data, ", and the rollback is incomplete")
+                        + describeIncompleteRollback(data, hosts),
+                next);
+    }
+
+    /**
+     * Describes the cause of a rollback in one sentence with a trailing space. Returns an empty string if the cause is
+     * unknown.
+     */
+    private static String describeRollbackCause(RunReportData data, String suffix) {
+        return data.cause()
+                .map(cause -> switch (cause) {
+                    case RunEvent.StopCause.ActionFailed failed ->
+                        "Step " + (failed.step() + 1) + " failed" + formatFailedHost(cause);
+                    case RunEvent.StopCause.HostLost lost ->
+                        "The connection to " + lost.host() + " was lost in step " + (lost.step() + 1);
+                    case RunEvent.StopCause.StopRequested _ -> "The rollback was requested";
+                })
+                .map(text -> text + suffix + ". ")
+                .orElse("");
+    }
+
+    private static String formatFailedHost(RunEvent.StopCause cause) {
+        return switch (cause) {
+            case RunEvent.StopCause.ActionFailed failed -> " on " + failed.host();
+            case RunEvent.StopCause.HostLost lost -> " on " + lost.host();
+            case RunEvent.StopCause.StopRequested _ -> "";
+        };
+    }
+
+    /** Describes which hosts were rolled back completely and which were not. */
+    private static String describeIncompleteRollback(RunReportData data, List<String> unfinishedHosts) {
+        var rolledBackHosts = new ArrayList<>(data.begin().hosts());
+        rolledBackHosts.removeAll(unfinishedHosts);
+        rolledBackHosts.removeAll(
+                PendingRollbackHostFinder.findHostsToRollBack(JournalFile.replayEvents(data.events())));
+        return (rolledBackHosts.isEmpty()
+                        ? ""
+                        : String.join(", ", rolledBackHosts) + (rolledBackHosts.size() == 1 ? " was" : " were")
+                                + " rolled back. ")
+                + "The rollback must still be completed" + formatHostSuffix(unfinishedHosts) + ".";
+    }
+
+    private static String formatHostSuffix(List<String> hosts) {
+        return hosts.isEmpty() ? "" : " on " + String.join(", ", hosts);
+    }
+}

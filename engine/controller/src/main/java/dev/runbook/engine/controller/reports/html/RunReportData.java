@@ -1,0 +1,59 @@
+package dev.runbook.engine.controller.reports.html;
+
+import dev.runbook.engine.controller.reports.DowntimeForecast;
+import dev.runbook.engine.controller.reports.RunHistory;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The data shared by all sections of a run's HTML report. The outcome is empty if the run was read from its journal.
+ */
+record RunReportData(
+        RunEvent.RunBegan begin,
+        List<RunEvent> events,
+        RunHistory history,
+        Optional<DowntimePeriod> downtime,
+        Optional<? extends DowntimeForecast> forecast,
+        Optional<RunOutcome> outcome) {
+    String run() {
+        return begin.run();
+    }
+
+    Instant startTime() {
+        return begin.at();
+    }
+
+    Instant lastEventTime() {
+        return events.getLast().at();
+    }
+
+    String findStepName(int step) {
+        return history.plannedSteps().stream()
+                .filter(each -> each.index() == step)
+                .map(RunPlan.Step::name)
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Returns whether the run was simulated. The ID of a simulated run ends in {@code -sim}. */
+    boolean isSimulated() {
+        return run().endsWith("-sim");
+    }
+
+    boolean isCommitted() {
+        return events.stream().anyMatch(RunEvent.RunCommitted.class::isInstance);
+    }
+
+    /** Returns the first journal event that started a rollback. A resumed rollback has several such events. */
+    Optional<RunEvent.RollbackBegan> rollback() {
+        return RunHistory.findFirst(events, RunEvent.RollbackBegan.class);
+    }
+
+    Optional<RunEvent.StopCause> cause() {
+        return rollback().map(RunEvent.RollbackBegan::cause);
+    }
+}

@@ -1,0 +1,82 @@
+package dev.runbook.engine.formats.yaml;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SourcePosition;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Resolves YAML anchors and aliases, and limits their expansion. An alias shares its anchor's subtree and uses no extra
+ * memory, but a tree traversal visits the subtree once per alias. Values are therefore counted as if every alias were
+ * expanded.
+ */
+final class YamlAliasResolver {
+    private static final int MAXIMUM_ALIASES = 1_000;
+    private static final int MAXIMUM_VALUES = 500_000;
+
+    private record AnchoredValue(Optional<YamlValue> value, int values) {}
+
+    private final Map<String, AnchoredValue> anchors = new HashMap<>();
+    private final Consumer<Problem> problems;
+    private int aliasCount;
+    private int valueCount;
+    private boolean limitReported;
+
+    YamlAliasResolver(Consumer<Problem> problems) {
+        this.problems = problems;
+    }
+
+    int valueCount() {
+        return valueCount;
+    }
+
+    void countValue(SourcePosition position) {
+        countValuesAndCheckLimits(1, position);
+    }
+
+    void beginAnchor(String anchor) {
+        anchors.put(anchor, new AnchoredValue(Optional.empty(), 0));
+    }
+
+    void close(String anchor, YamlValue value, int values) {
+        anchors.put(anchor, new AnchoredValue(Optional.of(value), values));
+    }
+
+    /** Returns the value that a YAML alias refers to, or reports an error and returns empty. */
+    Optional<YamlValue> resolve(String name, SourcePosition position) {
+        var anchored = anchors.get(name);
+        if (anchored == null) {
+            problems.accept(Problem.at(
+                    position,
+                    "yaml-alias",
+                    "undefined alias: no anchor &" + name + " is defined before this point",
+                    "quote the value if the asterisk is part of it"));
+            return Optional.empty();
+        }
+        if (anchored.value().isEmpty()) {
+            problems.accept(
+                    Problem.at(position, "yaml-alias", "alias *" + name + " is used inside its own anchor", ""));
+            return Optional.empty();
+        }
+        aliasCount++;
+        return countValuesAndCheckLimits(anchored.values(), position) ? anchored.value() : Optional.empty();
+    }
+
+    private boolean countValuesAndCheckLimits(int values, SourcePosition position) {
+        valueCount = Math.min(valueCount + values, MAXIMUM_VALUES + 1);
+        if (aliasCount <= MAXIMUM_ALIASES && valueCount <= MAXIMUM_VALUES) {
+            return true;
+        }
+        if (!limitReported) {
+            limitReported = true;
+            problems.accept(Problem.at(
+                    position,
+                    "yaml-too-large",
+                    "the YAML aliases expand to too many values",
+                    "replace the aliases with their values, or make the file smaller"));
+        }
+        return false;
+    }
+}

@@ -1,5 +1,0 @@
-/** Helpers for streams, resources and private files. */
-@NullMarked
-package dev.runbook.formats.io;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The connection settings of hosts, and the {@code ssh} arguments and destinations that Ansible variables contain. */
-@NullMarked
-package dev.runbook.formats.ssh;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Parses Ansible host patterns and selects the matching hosts from an inventory. */
-@NullMarked
-package dev.runbook.inventory.pattern;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Decrypts age-encrypted files and SOPS-encrypted values. Plaintext is kept only in memory. */
-@NullMarked
-package dev.runbook.inventory.sops;
-
-import org.jspecify.annotations.NullMarked;

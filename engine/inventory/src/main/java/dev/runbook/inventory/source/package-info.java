@@ -1,5 +1,0 @@
-/** Provides the environment of a command and read-only access to the text files that the command refers to. */
-@NullMarked
-package dev.runbook.inventory.source;
-
-import org.jspecify.annotations.NullMarked;

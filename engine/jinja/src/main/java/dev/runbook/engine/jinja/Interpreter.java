@@ -1,0 +1,393 @@
+package dev.runbook.engine.jinja;
+
+import static dev.runbook.engine.jinja.JinjaException.invalid;
+import static dev.runbook.engine.jinja.JinjaException.unsupported;
+import static dev.runbook.engine.jinja.Values.NONE;
+import static dev.runbook.engine.jinja.Values.isTrue;
+import static dev.runbook.engine.jinja.Values.toList;
+
+import dev.runbook.api.model.EvaluationGuard;
+import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
+import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import dev.runbook.engine.jinja.JinjaValue.Attributes;
+import dev.runbook.engine.jinja.JinjaValue.Callable;
+import dev.runbook.engine.jinja.JinjaValue.Deferred;
+import dev.runbook.engine.jinja.JinjaValue.Tuple;
+import dev.runbook.engine.jinja.JinjaValue.Undefined;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Evaluates one template once. */
+final class Interpreter {
+    private static final int MAX_DEPTH = 80;
+
+    /** The local variables of a template, a loop iteration or a macro call. */
+    private record Frame(Map<String, Object> values, Optional<Frame> parent) {
+        Frame enter() {
+            return new Frame(new HashMap<>(), Optional.of(this));
+        }
+
+        Optional<Object> find(String name) {
+            return Optional.ofNullable(values.get(name)).or(() -> parent.flatMap(outer -> outer.find(name)));
+        }
+    }
+
+    /** The values that a template, a macro or a block has printed. */
+    private static final class Output {
+        private final List<Object> values = new ArrayList<>();
+        private long size;
+    }
+
+    private final Scalar source;
+    private final boolean isVariable;
+
+    /** Whether the result may be deferred. The text of a file is needed for the plan. */
+    private final boolean defersOutput;
+
+    private final Function<String, Object> variables;
+    private final Map<String, Object> copies = new HashMap<>();
+    private final Set<Object> literals = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Object> macros = new HashSet<>();
+    private int depth;
+
+    /** The innermost construct that is being evaluated, for a failure that the guard reports from another thread. */
+    private volatile Optional<Lexer.Token> current = Optional.empty();
+
+    Interpreter(Scalar source, boolean isVariable, boolean defersOutput, Function<String, Object> variables) {
+        this.source = source;
+        this.isVariable = isVariable;
+        this.defersOutput = defersOutput;
+        this.variables = variables;
+    }
+
+    Object run(List<Statement> body) {
+        try {
+            return new EvaluationGuard().run(() -> capture(body, new Frame(new HashMap<>(), Optional.empty())));
+        } catch (LimitExceededException e) {
+            var failure = JinjaException.limitExceeded(e);
+            throw current.map(token -> locate(failure, token)).orElse(failure).at(source.position());
+        } catch (JinjaException e) {
+            throw e.at(source.position());
+        }
+    }
+
+    private Object capture(List<Statement> body, Frame frame) {
+        var printed = new Output();
+        executeAll(body, frame, printed);
+        var output = printed.values;
+        return switch (output.size()) {
+            case 0 -> NONE;
+            case 1 -> {
+                var value = Values.toOutput(output.getFirst(), isVariable);
+                Values.checkOutputSize(value);
+                yield value;
+            }
+            // Ansible formats the values last, so it prints a list with the items that were appended in between.
+            default ->
+                DeferredValues.apply(
+                        Values.mapItems(output, value -> Values.toOutput(value, false)),
+                        texts -> "(" + String.join(" ~ ", texts) + ")",
+                        SecretValues::concatenate);
+        };
+    }
+
+    private void executeAll(List<Statement> body, Frame frame, Output output) {
+        for (var statement : body) {
+            execute(statement, frame, output);
+        }
+    }
+
+    private void execute(Statement statement, Frame frame, Output output) {
+        switch (statement) {
+            case Statement.Located(var token, var inner) -> {
+                var outer = current;
+                try {
+                    current = Optional.of(token);
+                    execute(inner, frame, output);
+                    current = outer;
+                } catch (JinjaException e) {
+                    throw locate(e, token);
+                }
+            }
+            case Statement.Output(var term) -> {
+                var value = evaluatePrinted(term, frame);
+                if (!defersOutput && value instanceof Deferred) {
+                    value = DeferredValues.assumeAll(value);
+                }
+                var printed = Values.toOutput(value, isVariable);
+                if (printed != NONE) {
+                    output.size = Values.checkSize(output.size + Values.checkOutputSize(printed));
+                    output.values.add(copyLiterals(value, false));
+                }
+            }
+            case Statement.If(var condition, var then, var otherwise) ->
+                executeAll(isTrue(evaluate(condition, frame)) ? then : otherwise, frame, output);
+            case Statement.For loop -> executeLoop(loop, frame, output);
+            case Statement.Assignment(var target, var value) -> assign(target, evaluate(value, frame), frame);
+            case Statement.With(var assignments, var body) -> {
+                var inner = frame.enter();
+                assignments.forEach(each -> assign(each.target(), evaluate(each.value(), frame), inner));
+                executeAll(body, inner, output);
+            }
+            case Statement.Macro(var name, var parameters, var body) -> {
+                var macro = new Callable(arguments -> {
+                    var inner = frame.enter();
+                    parameters.forEach((parameter, fallback) -> inner.values()
+                            .put(
+                                    parameter,
+                                    arguments.takeIfGiven(parameter).orElseGet(() -> evaluate(fallback, inner))));
+                    return capture(body, inner);
+                });
+                macros.add(macro);
+                frame.values().put(name, macro);
+            }
+        }
+    }
+
+    private void executeLoop(Statement.For loop, Frame frame, Output output) {
+        var cursor = new LoopCursor(evaluate(loop.items(), frame), item -> {
+            var inner = frame.enter();
+            assign(loop.target(), item, inner);
+            return isTrue(evaluate(loop.condition(), inner));
+        });
+        for (int index = 0; cursor.hasItem(index); index++) {
+            EvaluationGuard.checkpoint();
+            var inner = frame.enter();
+            assign(loop.target(), cursor.getItem(index), inner);
+            inner.values().put("loop", cursor.createLoopVariable(index));
+            executeAll(loop.body(), inner, output);
+        }
+        if (!cursor.hasItem(0)) {
+            executeAll(loop.otherwise(), frame.enter(), output);
+        }
+    }
+
+    private void assign(Term target, Object value, Frame frame) {
+        if (target instanceof Term.Name(var name)) {
+            frame.values().put(name, value);
+        } else if (target instanceof Term.Items(var targets, var _)) {
+            var items = toList(value);
+            if (items.size() != targets.size()) {
+                throw invalid("cannot unpack " + items.size() + " values into " + targets.size() + " names");
+            }
+            for (int i = 0; i < items.size(); i++) {
+                assign(targets.get(i), items.get(i), frame);
+            }
+        } else if (target instanceof Term.Attribute(var owner, var name)
+                && evaluate(owner, frame) instanceof Attributes(var values)) {
+            values.put(name, value);
+        } else {
+            throw invalid("only the attributes of a namespace can be assigned");
+        }
+    }
+
+    private Object evaluate(Term term, Frame frame) {
+        EvaluationGuard.checkpoint();
+        return switch (term) {
+            case Term.Literal(var value) -> value;
+            case Term.Name(var name) -> frame.find(name).orElseGet(() -> lookUp(name));
+            case Term.Located located -> evaluateLocated(located, frame);
+            case Term.Items(var items, var isTuple) ->
+                isTuple ? new Tuple(evaluateAll(items, frame)) : markAsLiteral(evaluateAll(items, frame));
+            case Term.Dictionary(var entries) -> {
+                var map = new LinkedHashMap<Object, Object>();
+                entries.forEach(entry ->
+                        map.put(Values.asKey(evaluate(entry.getKey(), frame)), evaluate(entry.getValue(), frame)));
+                yield markAsLiteral(map);
+            }
+            case Term.Unary(var operator, var operand) ->
+                DeferredValues.apply(
+                        List.of(evaluate(operand, frame)),
+                        texts -> "(" + operator + " " + texts.getFirst() + ")",
+                        values -> Operators.applyUnary(operator, values.getFirst()));
+            case Term.Binary binary -> evaluateBinary(binary, frame);
+            case Term.Comparison comparison -> evaluateComparison(comparison, frame);
+            case Term.Conditional(var condition, var then, var otherwise) ->
+                evaluate(
+                        isTrue(evaluate(condition, frame))
+                                ? then
+                                : otherwise.orElseThrow(() ->
+                                        unsupported("an inline \"if\" without \"else\" whose result is not printed")),
+                        frame);
+            case Term.Attribute(var owner, var name) -> {
+                var value = evaluate(owner, frame);
+                yield Members.getAttribute(
+                        Set.of("items", "values", "copy").contains(name) ? copyLiterals(value, false) : value, name);
+            }
+            case Term.Index(var owner, var key) -> Members.getItem(evaluate(owner, frame), evaluate(key, frame));
+            case Term.Slice(var owner, var start, var stop, var step) ->
+                DeferredValues.apply(
+                        evaluateAll(List.of(owner, start, stop, step), frame),
+                        texts -> texts.getFirst() + "[" + String.join(":", texts.subList(1, 4)) + "]",
+                        values -> Members.slice(values.get(0), values.get(1), values.get(2), values.get(3)));
+            case Term.Call(var callee, var arguments) ->
+                copyLiterals(
+                        DeferredValues.applyCall(
+                                evaluate(callee, frame), "", evaluateArguments(arguments, frame), this::call),
+                        false);
+            case Term.Filter(var input, var name, var arguments)
+            when Set.of("default", "d").contains(name)
+                    && arguments.positional().size() == 1
+                    && arguments.named().isEmpty() -> {
+                // An unused fallback may be something that only Ansible knows, such as a rare fact.
+                var value = copyLiterals(evaluate(input, frame), false);
+                yield value instanceof Undefined || value instanceof Deferred
+                        ? Filters.applyFilter(
+                                name, value, evaluateArguments(arguments, frame).map(each -> copyLiterals(each, false)))
+                        : value;
+            }
+            case Term.Filter(var input, var name, var arguments) ->
+                Filters.applyFilter(
+                        name,
+                        copyLiterals(evaluate(input, frame), false),
+                        evaluateArguments(arguments, frame).map(value -> copyLiterals(value, false)));
+            case Term.Test(var input, var name, var arguments) ->
+                Filters.applyTest(name, evaluate(input, frame), evaluateArguments(arguments, frame));
+            case Term.Capture(var body) -> capture(body, frame.enter());
+        };
+    }
+
+    private Object evaluateLocated(Term.Located located, Frame frame) {
+        try {
+            if (++depth > MAX_DEPTH) {
+                throw unsupported("recursion of more than " + MAX_DEPTH + " levels");
+            }
+            var outer = current;
+            current = Optional.of(located.token());
+            var value = evaluate(located.term(), frame);
+            if (value instanceof String text) {
+                Values.checkSize(text.length());
+            }
+            current = outer;
+            return value instanceof Undefined(var failure) ? new Undefined(locate(failure, located.token())) : value;
+        } catch (JinjaException e) {
+            throw locate(e, located.token());
+        } catch (ArithmeticException _) {
+            throw locate(unsupported("a number of this size"), located.token());
+        } catch (UnsupportedOperationException _) {
+            throw locate(
+                    unsupported(
+                            "changing an argument of a macro, which ansible-core 2.19 ignores and earlier versions do"
+                                    + " not,"),
+                    located.token());
+        } finally {
+            depth--;
+        }
+    }
+
+    /** Evaluates a term that becomes text. A missing else branch is empty here, but is not a string in other uses. */
+    private Object evaluatePrinted(Term term, Frame frame) {
+        return term instanceof Term.Conditional(var condition, var then, var otherwise)
+                ? evaluatePrinted(
+                        isTrue(evaluate(condition, frame)) ? then : otherwise.orElse(new Term.Literal("")), frame)
+                : evaluate(term, frame);
+    }
+
+    private Object evaluateBinary(Term.Binary binary, Frame frame) {
+        if (binary.operator().equals("~")) {
+            return applyOperator("~", evaluatePrinted(binary.left(), frame), evaluatePrinted(binary.right(), frame));
+        }
+        var left = evaluate(binary.left(), frame);
+        if (binary.operator().equals("and") || binary.operator().equals("or")) {
+            return isTrue(left) == binary.operator().equals("and") ? evaluate(binary.right(), frame) : left;
+        }
+        var right = evaluate(binary.right(), frame);
+        var result = applyOperator(binary.operator(), left, right);
+        return literals.contains(left) && (literals.contains(right) || right instanceof Long)
+                ? markAsLiteral(result)
+                : result;
+    }
+
+    private static Object applyOperator(String operator, Object left, Object right) {
+        return DeferredValues.apply(
+                List.of(left, right),
+                texts -> "(" + String.join(" " + operator + " ", texts) + ")",
+                values -> Operators.apply(operator, values.getFirst(), values.getLast()));
+    }
+
+    private Object evaluateComparison(Term.Comparison comparison, Frame frame) {
+        var left = evaluate(comparison.first(), frame);
+        for (var link : comparison.rest()) {
+            var right = evaluate(link.getValue(), frame);
+            var holds = Operators.applyComparison(link.getKey().text(), left, right);
+            if (comparison.rest().size() == 1) {
+                return holds;
+            } else if (!isTrue(holds)) {
+                return false;
+            }
+            left = right;
+        }
+        return true;
+    }
+
+    private List<Object> evaluateAll(List<Term> terms, Frame frame) {
+        var values = new ArrayList<Object>();
+        terms.forEach(term -> values.add(evaluate(term, frame)));
+        return values;
+    }
+
+    private Arguments evaluateArguments(Term.ArgumentList arguments, Frame frame) {
+        var positional = evaluateAll(arguments.positional(), frame);
+        var named = new LinkedHashMap<String, Object>();
+        arguments.named().forEach((name, term) -> named.put(name, evaluate(term, frame)));
+        return new Arguments(positional, named);
+    }
+
+    private Object markAsLiteral(Object container) {
+        literals.add(container);
+        return container;
+    }
+
+    /** Ansible copies the lists and mappings that a template has created when it passes them on, but not variables. */
+    private Object copyLiterals(Object value, boolean isReadOnly) {
+        if (!literals.contains(value)) {
+            return value;
+        }
+        if (value instanceof Map<?, ?> map) {
+            var copy = new LinkedHashMap<>(LazyMap.transform(map, item -> copyLiterals(item, isReadOnly)));
+            return isReadOnly ? Collections.unmodifiableMap(copy) : copy;
+        }
+        var copy = Values.mapItems(value, item -> copyLiterals(item, isReadOnly));
+        return isReadOnly ? Collections.unmodifiableList(copy) : copy;
+    }
+
+    private Object call(Object callee, Arguments arguments) {
+        return switch (callee) {
+            case Callable(var body) ->
+                arguments
+                        .map(value -> copyLiterals(value, macros.contains(callee)))
+                        .passTo("this function", body);
+            case Undefined _ -> callee;
+            default -> throw Values.createTypeError("a function", callee);
+        };
+    }
+
+    /** Returns a private copy of a variable, because methods such as {@code append} must not affect other templates. */
+    private Object lookUp(String name) {
+        var copy = copies.get(name);
+        if (copy == null) {
+            var value = variables.apply(name);
+            copy = value instanceof Undefined
+                    ? GlobalFunctions.find(name, other -> Values.copy(variables.apply(other)))
+                            .orElse(value)
+                    : Values.copy(value);
+            copies.put(name, copy);
+        }
+        return copy;
+    }
+
+    private JinjaException locate(JinjaException failure, Lexer.Token token) {
+        return failure.position().isPresent()
+                ? failure
+                : failure.at(source.positionOf(token.offset(), token.text().length()));
+    }
+}

@@ -1,0 +1,87 @@
+package dev.runbook.engine.jinja;
+
+import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SourcePosition;
+import java.util.Optional;
+
+/** A template is invalid, or its result could differ from Ansible's. The message never contains a secret. */
+public final class JinjaException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** The cause of the failure. */
+    public enum Kind {
+        /** The template has a mistake. */
+        INVALID,
+        /** The template uses an undefined value. */
+        UNDEFINED,
+        /** The template may be valid for Ansible, but is outside the supported subset. */
+        UNSUPPORTED,
+        /** The template needs too much time or memory. */
+        LIMIT,
+        /** The operation would reveal a secret. */
+        SECRET,
+        /** The operation needs a value that is known only during the run. */
+        DEFERRED,
+        /** A variable exists, but its value is not available. */
+        UNREADABLE
+    }
+
+    private final Kind kind;
+    private final transient Optional<SourcePosition> position;
+
+    private final transient Optional<Problem> problem;
+
+    public JinjaException(Kind kind, String message) {
+        this(kind, message, Optional.empty(), Optional.empty());
+    }
+
+    private JinjaException(Kind kind, String message, Optional<SourcePosition> position, Optional<Problem> problem) {
+        // Every test for an undefined variable creates an instance, so stack traces would be expensive.
+        super(message, null, false, false);
+        this.kind = kind;
+        this.position = position;
+        this.problem = problem;
+    }
+
+    /** Creates a failure that carries the problem of a variable through the template that uses the variable. */
+    public static JinjaException of(Kind kind, Problem problem) {
+        return new JinjaException(kind, problem.summary(), Optional.empty(), Optional.of(problem));
+    }
+
+    public static JinjaException unsupported(String construct) {
+        return new JinjaException(Kind.UNSUPPORTED, construct + " is not supported");
+    }
+
+    public static JinjaException invalid(String message) {
+        return new JinjaException(Kind.INVALID, message);
+    }
+
+    /** Creates a failure whose reason continues a sentence about the template. */
+    static JinjaException limitExceeded(LimitExceededException cause) {
+        return new JinjaException(Kind.LIMIT, "the template " + cause.getMessage());
+    }
+
+    /** Returns the problem that was passed to {@link #of}. */
+    public Optional<Problem> problem() {
+        return problem;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    public String reason() {
+        return String.valueOf(getMessage());
+    }
+
+    /** Returns the innermost position, which may be in a variable that the template uses. */
+    public Optional<SourcePosition> position() {
+        return position;
+    }
+
+    /** Returns this failure with the given position, unless it already has a position. */
+    public JinjaException at(SourcePosition where) {
+        return position.isPresent() ? this : new JinjaException(kind, reason(), Optional.of(where), problem);
+    }
+}

@@ -1,0 +1,78 @@
+package dev.runbook.engine.jinja;
+
+import dev.runbook.api.model.SecretText;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The values of a template other than String, Long, Double, Boolean, List and Map. JSON can also contain a BigInteger. */
+public sealed interface JinjaValue {
+    /** Python's {@code None}. */
+    enum None implements JinjaValue {
+        NONE
+    }
+
+    /** A missing value. It passes through attributes and filters, and fails in any other use. */
+    record Undefined(JinjaException failure) implements JinjaValue {
+        public static Undefined of(String subject) {
+            return new Undefined(new JinjaException(JinjaException.Kind.UNDEFINED, subject + " is undefined"));
+        }
+    }
+
+    /**
+     * A value that must not appear in a plan.
+     *
+     * @param text the value with names in place of secrets. Each name is a Jinja expression that computes its secret.
+     * @param value obtains the plain value
+     */
+    record Secret(SecretText text, Supplier<Object> value) implements JinjaValue {
+        public static Secret named(String expression, Supplier<Object> value) {
+            return new Secret(new SecretText(List.of(new SecretText.SecretTextPart(expression, true))), value);
+        }
+    }
+
+    /**
+     * A value that is known only during the run. An operation on it returns another deferred value.
+     *
+     * @param expression the Jinja expression that computes the value from the results of steps
+     */
+    record Deferred(String expression, Resolver resolver) implements JinjaValue {
+        /** Answers the questions about deferred values that an evaluation cannot leave open. */
+        public interface Resolver {
+            /** Returns the truth value with which the evaluation continues. */
+            boolean decide(String expression);
+
+            /** Returns the value that the expression has now, or throws a {@link JinjaException}. */
+            Object assume(String expression);
+        }
+    }
+
+    /** A Python tuple, which never equals a list. */
+    record Tuple(List<Object> items) implements JinjaValue {
+        static Object of(Object... items) {
+            return new Tuple(List.of(items));
+        }
+    }
+
+    /** The result of {@code range}, which can be iterated but not printed. */
+    record Range(List<Object> items) implements JinjaValue {}
+
+    /** A macro, a built-in function or a bound method. */
+    record Callable(Function<Arguments, Object> body) implements JinjaValue {
+        /** Creates a function that receives its positional and its named arguments. */
+        public static Callable of(BiFunction<List<Object>, Map<String, Object>, Object> function) {
+            return new Callable(
+                    arguments -> function.apply(arguments.takeAllPositional(), arguments.takeAllKeywords()));
+        }
+    }
+
+    /** A namespace or the {@code loop} variable. */
+    record Attributes(Map<Object, Object> values) implements JinjaValue {
+        /** Creates a namespace whose attributes are computed. Unlike a mapping, it has no methods that hide a name. */
+        public static Attributes of(Function<Object, Object> attributes) {
+            return new Attributes(new LazyMap(List.of(), attributes, attributes.andThen(Values::copy)));
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package dev.runbook.engine.jinja;
+
+import dev.runbook.api.model.EvaluationGuard;
+import dev.runbook.engine.jinja.JinjaValue.Undefined;
+import java.util.AbstractMap;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** A mapping that computes each value on first use, so that an entry that is never read cannot fail a template. */
+public final class LazyMap extends AbstractMap<Object, Object> {
+    /**
+     * The key under which any mapping lists the keys that Ansible's mapping has in addition, or {@code *} for all keys
+     * but those of a skipped task. Reading such a key fails. Unlike a fallback, an entry survives copies and JSON.
+     */
+    public static final String UNAVAILABLE_KEYS = "_unavailable";
+
+    private final Set<Object> keys;
+    private final Function<Object, Object> loader;
+    private final Function<Object, Object> fallback;
+    private final Map<Object, Object> loaded = new HashMap<>();
+    private Optional<String> incompleteSubject = Optional.empty();
+
+    public LazyMap(Collection<?> keys, Function<Object, Object> loader) {
+        this(keys, loader, LazyMap::createUndefinedEntry);
+    }
+
+    /** Creates a mapping whose keys may be incomplete. {@code fallback} returns or throws the result for other keys. */
+    public LazyMap(Collection<?> keys, Function<Object, Object> loader, Function<Object, Object> fallback) {
+        this.keys = new LinkedHashSet<>(keys);
+        this.loader = loader;
+        this.fallback = fallback;
+    }
+
+    /** Returns a copy of a mapping that converts each value when it is read. */
+    public static LazyMap transform(Map<?, ?> map, UnaryOperator<Object> conversion) {
+        var copy = new LazyMap(
+                map instanceof LazyMap lazy ? lazy.keys : map.keySet(),
+                key -> conversion.apply(lookUp(map, key)),
+                key -> map.containsKey(key) ? createUndefinedEntry(key) : lookUp(map, key));
+        if (map instanceof LazyMap lazy) {
+            copy.incompleteSubject = lazy.incompleteSubject;
+        }
+        return copy;
+    }
+
+    /** Makes every use of all keys fail, because Ansible's mapping has more keys. */
+    public LazyMap withIncompleteKeys(String subject) {
+        incompleteSubject = Optional.of(subject);
+        return this;
+    }
+
+    public boolean hasIncompleteKeys() {
+        return incompleteSubject.isPresent();
+    }
+
+    /** Returns the value of a key in any mapping, or an {@link Undefined}. */
+    public static Object lookUp(Map<?, ?> map, Object key) {
+        EvaluationGuard.checkpoint();
+        Object value = map.get(key);
+        if (value != null) {
+            return value;
+        }
+        if (map.get(UNAVAILABLE_KEYS) instanceof List<?> names
+                && (names.contains(key)
+                        || (names.contains("*") && !key.toString().matches("skip\\w+|unreachable")))) {
+            throw JinjaException.unsupported("the field \"" + key + "\" of this result");
+        }
+        return map instanceof LazyMap lazy ? lazy.fallback.apply(key) : createUndefinedEntry(key);
+    }
+
+    private static Object createUndefinedEntry(Object key) {
+        return Undefined.of("key \"" + key + "\"");
+    }
+
+    @Override
+    public @Nullable Object get(Object key) {
+        if (keys.contains(key) && !loaded.containsKey(key)) {
+            loaded.put(key, loader.apply(key));
+        }
+        return loaded.get(key);
+    }
+
+    @Override
+    public @Nullable Object put(Object key, Object value) {
+        keys.add(key);
+        return loaded.put(key, value);
+    }
+
+    @Override
+    public @Nullable Object remove(Object key) {
+        var value = get(key);
+        keys.remove(key);
+        loaded.remove(key);
+        return value;
+    }
+
+    @Override
+    public boolean containsKey(Object key) {
+        return keys.contains(key);
+    }
+
+    @Override
+    public int size() {
+        return keys.size();
+    }
+
+    @Override
+    public Set<Object> keySet() {
+        if (incompleteSubject.isPresent()) {
+            throw JinjaException.unsupported("listing all of " + incompleteSubject.get());
+        }
+        return Collections.unmodifiableSet(keys);
+    }
+
+    @Override
+    public Set<Entry<Object, Object>> entrySet() {
+        var all = new LinkedHashMap<Object, Object>();
+        keySet().forEach(key -> all.put(key, lookUp(this, key)));
+        return Collections.unmodifiableSet(all.entrySet());
+    }
+
+    Collection<Object> listLoadedValues() {
+        return loaded.values();
+    }
+}

@@ -1,0 +1,126 @@
+package dev.runbook.engine.jinja;
+
+import static dev.runbook.engine.jinja.JinjaException.invalid;
+import static dev.runbook.engine.jinja.JinjaException.unsupported;
+import static dev.runbook.engine.jinja.Values.NONE;
+import static dev.runbook.engine.jinja.Values.areEqual;
+import static dev.runbook.engine.jinja.Values.asInt;
+import static dev.runbook.engine.jinja.Values.asLong;
+import static dev.runbook.engine.jinja.Values.asString;
+import static dev.runbook.engine.jinja.Values.isTrue;
+import static dev.runbook.engine.jinja.Values.toText;
+
+import dev.runbook.engine.jinja.JinjaValue.Secret;
+import dev.runbook.engine.jinja.JinjaValue.Undefined;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The filters for defaults, booleans and numbers. */
+final class ScalarFilters {
+    private static final Pattern DECIMAL = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
+    private static final int MAX_PRECISION = 15;
+
+    private ScalarFilters() {}
+
+    static Optional<Filters.Operation> find(String name) {
+        Filters.Operation filter = switch (name) {
+            case "default", "d" ->
+                (value, arguments) -> {
+                    var fallback = arguments.take("default_value", "");
+                    boolean replacesFalse = arguments.takeFlag("boolean");
+                    return value instanceof Undefined || (replacesFalse && !isTrue(value)) ? fallback : value;
+                };
+            case "type_debug" ->
+                (value, _) -> switch (value) {
+                    case String _ -> "str";
+                    case Long _ -> "int";
+                    case Double _ -> "float";
+                    case Boolean _ -> "bool";
+                    case List<?> _ -> "list";
+                    case Map<?, ?> _ -> "dict";
+                    case JinjaValue.None _ -> "NoneType";
+                    default -> throw Values.createTypeError("a plain value", value);
+                };
+            case "mandatory" ->
+                (value, arguments) -> {
+                    var message = arguments.takeOptional("msg");
+                    if (value instanceof Undefined(var failure)) {
+                        throw invalid(toText(message.orElse(failure.reason())));
+                    }
+                    return value;
+                };
+            case "ternary" ->
+                (value, arguments) -> {
+                    var ifTrue = arguments.take("true_val");
+                    var ifFalse = arguments.take("false_val");
+                    var ifNone = arguments.takeOptional("none_val");
+                    if (value == NONE && ifNone.isPresent()) {
+                        return ifNone.get();
+                    }
+                    return isTrue(value) ? ifTrue : ifFalse;
+                };
+            case "bool" ->
+                (value, _) -> SecretValues.reveal(value) instanceof String text
+                        ? Set.of("yes", "on", "true", "1").contains(text.toLowerCase(Locale.ROOT))
+                        : areEqual(value, 1L);
+            case "int" ->
+                (value, arguments) -> parseNumber(value)
+                        .<Object>map(number ->
+                                Values.toDecimal(number).toBigInteger().longValueExact())
+                        .orElse(arguments.take("default", 0L));
+            case "float" ->
+                (value, arguments) ->
+                        parseNumber(value).<Object>map(Values::asDouble).orElse(arguments.take("default", 0.0));
+            case "abs" ->
+                (value, _) -> value instanceof Double number
+                        ? (Object) Math.abs(number)
+                        : (Object) Math.absExact(asLong(value));
+            case "round" -> ScalarFilters::round;
+            default -> null;
+        };
+        return Optional.ofNullable(filter);
+    }
+
+    private static Optional<Object> parseNumber(Object value) {
+        if (!(value instanceof String || value instanceof Secret)) {
+            return Optional.of(value).filter(Values::isNumber);
+        }
+        var text = StringMethods.requireAscii(asString(value), "int").strip().replaceAll("(?<=\\d)_(?=\\d)", "");
+        if (text.matches("(?i)[-+]?(inf|infinity|nan)")) {
+            throw unsupported("a number that is not finite");
+        }
+        if (text.matches("[-+]?\\d+")) {
+            return Optional.of(new BigInteger(text).longValueExact());
+        }
+        return DECIMAL.matcher(text).matches() ? Optional.of(Double.valueOf(text)) : Optional.empty();
+    }
+
+    private static Object round(Object value, Arguments arguments) {
+        int precision = asInt(arguments.take("precision", 0L));
+        if (precision < 0 || precision > MAX_PRECISION) {
+            throw unsupported("rounding to " + precision + " digits");
+        }
+        double number = Values.asDouble(value);
+        double scale = Math.pow(10, precision);
+        // Adding 0.0 removes the sign of -0.0, because Python's ceil and floor return integers.
+        return switch (asString(arguments.take("method", "common"))) {
+            case "common" ->
+                value instanceof Double
+                        ? (Object) Math.copySign(
+                                Values.toDecimal(value)
+                                        .setScale(precision, RoundingMode.HALF_EVEN)
+                                        .doubleValue(),
+                                number)
+                        : (Object) asLong(value);
+            case "ceil" -> Math.ceil(number * scale) / scale + 0.0;
+            case "floor" -> Math.floor(number * scale) / scale + 0.0;
+            default -> throw invalid("the rounding method must be common, ceil or floor");
+        };
+    }
+}

@@ -1,0 +1,174 @@
+package dev.runbook.engine.language;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
+import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
+import dev.runbook.engine.language.expression.ExpressionTemplateParser;
+import dev.runbook.engine.language.expression.InventoryIndex;
+import dev.runbook.engine.language.expression.VariableDeclarations;
+import dev.runbook.engine.language.expression.VariableDeclarations.Declaration;
+import dev.runbook.engine.language.expression.VariableDefinition;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The names that are visible at one point of a runbook file. Variables belong to the step or block that defines them.
+ * Step IDs belong to the whole file, or to one iteration of a loop.
+ */
+final class NameScope {
+    private final Map<String, Declaration> values;
+    private final StepIds ids;
+    private final InventoryIndex inventory;
+
+    /**
+     * The IDs and the outputs of the steps that have been parsed so far.
+     *
+     * @param suffix the text that makes the step IDs unique among all included files and loop iterations
+     * @param inFile all step IDs in the file, including the IDs of later steps
+     */
+    private record StepIds(
+            String suffix,
+            Set<String> inFile,
+            Map<String, Scalar> used,
+            Set<String> invalid,
+            Map<String, Declaration> outputs) {}
+
+    private NameScope(InventoryIndex inventory, Map<String, Declaration> values, StepIds ids) {
+        this.inventory = inventory;
+        this.values = values;
+        this.ids = ids;
+    }
+
+    /**
+     * Creates the scope at the start of a file.
+     *
+     * @param idSuffix the text that makes the file's step IDs unique in the whole runbook
+     */
+    static NameScope ofFile(
+            InventoryIndex inventory, Map<String, Declaration> values, List<YamlValue> steps, String idSuffix) {
+        var inFile = streamStepIds(steps).collect(Collectors.toSet());
+        return new NameScope(
+                inventory,
+                Map.copyOf(values),
+                new StepIds(idSuffix, inFile, new HashMap<>(), new HashSet<>(), new HashMap<>()));
+    }
+
+    private static Stream<String> streamStepIds(List<YamlValue> steps) {
+        return steps.stream()
+                .flatMap(step -> step instanceof Mapping mapping ? mapping.entries().stream() : Stream.empty())
+                .flatMap(entry -> switch (entry.value()) {
+                    case Scalar id when entry.name().equals("id") -> Stream.of(id.text());
+                    case Sequence block when entry.name().equals("block") -> streamStepIds(block.items());
+                    case YamlValue _ -> Stream.empty();
+                });
+    }
+
+    /** Returns a copy of this name scope with one more variable. Both scopes share their step IDs. */
+    NameScope with(String name, VariableDefinition definition) {
+        return with(Map.of(name, Declaration.of(definition)));
+    }
+
+    /** Returns a copy of this name scope with more variables. Both scopes share their step IDs. */
+    NameScope with(Map<String, Declaration> added) {
+        var extended = new HashMap<>(values);
+        extended.putAll(added);
+        return new NameScope(inventory, extended, ids);
+    }
+
+    /** Returns the scope of one loop iteration, whose step IDs do not collide with those of other iterations. */
+    NameScope enterIteration(VariableDefinition item, String idSuffix) {
+        return with("vars.item", item).withSeparateIds(idSuffix);
+    }
+
+    /**
+     * Declares each output of a step in a loop as a list. The list has one item for each iteration in which the step
+     * ran.
+     *
+     * @param sample the name scope of any iteration, or of the placeholder iteration of an empty loop
+     */
+    void declareLoopOutputs(NameScope sample, List<NameScope> iterations) {
+        sample.ids.used().forEach(ids.used()::putIfAbsent);
+        ids.invalid().addAll(sample.ids.invalid());
+        for (var name : sample.ids.outputs().keySet()) {
+            var values = iterations.stream()
+                    .flatMap(iteration ->
+                            Stream.ofNullable(iteration.ids.outputs().get(name)))
+                    .map(Declaration::definition)
+                    .toList();
+            ids.outputs()
+                    .putIfAbsent(
+                            name,
+                            new Declaration(
+                                    VariableDefinition.ofLoopOutputs(values),
+                                    0,
+                                    Objects.requireNonNull(sample.ids.outputs().get(name))
+                                            .atRunTime()));
+        }
+    }
+
+    /** Registers a step ID. Returns false and reports a problem if the ID is invalid or already used. */
+    boolean registerId(Scalar id, Consumer<Problem> problems) {
+        if (!RunbookKeywords.checkName(id, "a step", problems)) {
+            return false;
+        }
+        var first = ids.used().putIfAbsent(id.text(), id);
+        if (first != null) {
+            problems.accept(Problem.at(
+                    id.position(),
+                    "duplicate-id",
+                    "step ID " + id.text() + " is already used by the step on line "
+                            + first.position().line(),
+                    "use a unique ID for each step"));
+        }
+        return first == null;
+    }
+
+    /** Returns the ID under which the planner stores the outputs of a step. */
+    String qualifyId(String id) {
+        return id + ids.suffix();
+    }
+
+    void declareOutput(String id, String output, Declaration declaration) {
+        ids.outputs().put("steps." + id + "." + output, declaration);
+    }
+
+    /** Records that the outputs of a step are unknown, so that references to them cause no further errors. */
+    void markStepInvalid(String id) {
+        ids.invalid().add(id);
+    }
+
+    boolean isDeclared(String name) {
+        return values.containsKey(name);
+    }
+
+    ExpressionTemplateParser createTemplateReader(Consumer<Problem> problems) {
+        var all = new HashMap<>(values);
+        all.putAll(ids.outputs());
+        var later = new HashSet<>(ids.inFile());
+        later.removeAll(ids.used().keySet());
+        return new ExpressionTemplateParser(
+                new VariableDeclarations(all, ids.invalid(), later, inventory), false, problems);
+    }
+
+    /** Returns a scope for steps that are expanded more than once, so that their IDs do not collide. */
+    NameScope withSeparateIds(String idSuffix) {
+        return new NameScope(
+                inventory,
+                values,
+                new StepIds(
+                        idSuffix,
+                        ids.inFile(),
+                        new HashMap<>(ids.used()),
+                        new HashSet<>(ids.invalid()),
+                        new HashMap<>(ids.outputs())));
+    }
+}

@@ -1,0 +1,93 @@
+package dev.runbook.engine.language;
+
+import dev.runbook.api.model.SourcePosition;
+import dev.runbook.engine.language.bind.StepInvocation;
+import dev.runbook.engine.language.inventory.pattern.HostPattern;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A step of a runbook.
+ *
+ * @param index the zero-based position in the runbook, after blocks, loops and includes are expanded
+ * @param name the declared name, or the name of the step type
+ * @param id the key of the step's outputs. In a loop or an included file, this is the declared ID with a suffix.
+ * @param hosts the step's host pattern, or the runbook's if the step has none
+ * @param delegate selects the host that executes the step on behalf of each of the step's hosts
+ * @param runOnce whether the step runs only on its first host
+ * @param ifPresent whether the step skips a host that lacks the component on which it acts, instead of failing the plan
+ * @param suppressions the lint rules that are suppressed for this step
+ * @param blocks the blocks and includes that enclose the step, outermost first
+ * @param handler the call of the handler to which the step belongs, or empty for an ordinary step
+ */
+public record Step(
+        int index,
+        String name,
+        Optional<String> id,
+        HostPattern hosts,
+        Optional<HostPattern> delegate,
+        Optional<StepWhenCondition> when,
+        Optional<Duration> timeout,
+        boolean runOnce,
+        boolean ifPresent,
+        Set<String> tags,
+        FailurePolicy onFailure,
+        List<LintRuleSuppression> suppressions,
+        StepInvocation<?> call,
+        List<StepBlock> blocks,
+        SourcePosition position,
+        Optional<HandlerCall> handler) {
+    /** Specifies what happens if a step fails before the run reaches its commit step. */
+    public enum FailurePolicy {
+        /** A step failure rolls back the run. */
+        ROLLBACK,
+        /** The run stops without further changes, so that the user can inspect, resume or roll back the run. */
+        STOP,
+
+        /** The failure is reported, and the run continues. */
+        CONTINUE
+    }
+
+    public Step {
+        blocks = List.copyOf(blocks);
+        suppressions = List.copyOf(suppressions);
+        tags = Collections.unmodifiableSet(new LinkedHashSet<>(tags));
+    }
+
+    /**
+     * Returns whether the tags select this step. As in Ansible, an empty set selects all steps, and a step tagged
+     * {@code always} is always selected.
+     */
+    public boolean isSelectedBy(Set<String> selected) {
+        return selected.isEmpty() || tags.contains("always") || !Collections.disjoint(tags, selected);
+    }
+
+    /** Returns the block with a {@code serial} key that encloses this step, if any. */
+    public Optional<StepBlock> findEnclosingRollingUpdateBlock() {
+        return blocks.stream().filter(block -> block.serial().isPresent()).findFirst();
+    }
+
+    Step withPlacement(int otherIndex, Optional<HandlerCall> otherHandler) {
+        return new Step(
+                otherIndex,
+                name,
+                id,
+                hosts,
+                delegate,
+                when,
+                timeout,
+                runOnce,
+                ifPresent,
+                tags,
+                onFailure,
+                suppressions,
+                call,
+                blocks,
+                position,
+                otherHandler);
+    }
+}

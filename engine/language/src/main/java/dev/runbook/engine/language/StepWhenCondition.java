@@ -1,0 +1,134 @@
+package dev.runbook.engine.language;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.ControllerEvaluatedAction;
+import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.RunTimeText;
+import dev.runbook.engine.language.expression.ExpressionScope;
+import dev.runbook.engine.language.expression.ParameterBindingResult;
+import dev.runbook.engine.language.expression.Template;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The condition under which a step runs on a host. */
+public sealed interface StepWhenCondition
+        permits StepWhenCondition.NestedCondition,
+                StepWhenCondition.LiteralCondition,
+                StepWhenCondition.ExpressionCondition,
+                StepWhenCondition.TaskCondition,
+                LoopReader.LoopIndexInRangeCondition {
+    ParameterBindingResult<Boolean> evaluate(ExpressionScope scope);
+
+    /** Returns the qualified names of the variables that the step's {@code when} condition refers to. */
+    Set<String> references();
+
+    /** Returns the source text of the condition, for display in the plan. */
+    String text();
+
+    /** Returns the logical AND of two optional conditions, or empty if both are absent. */
+    static Optional<StepWhenCondition> combineWithAnd(
+            Optional<StepWhenCondition> outer, Optional<StepWhenCondition> inner) {
+        return outer.isPresent() && inner.isPresent()
+                ? Optional.of(new NestedCondition(outer.get(), inner.get()))
+                : outer.or(() -> inner);
+    }
+
+    /** Two conditions that must both hold. The inner condition is evaluated only if the outer condition holds. */
+    record NestedCondition(StepWhenCondition outer, StepWhenCondition inner) implements StepWhenCondition {
+        @Override
+        public ParameterBindingResult<Boolean> evaluate(ExpressionScope scope) {
+            var result = outer.evaluate(scope);
+            return result.equals(new ParameterBindingResult.BoundValue<>(true)) ? inner.evaluate(scope) : result;
+        }
+
+        @Override
+        public Set<String> references() {
+            return Stream.concat(outer.references().stream(), inner.references().stream())
+                    .collect(Collectors.toUnmodifiableSet());
+        }
+
+        @Override
+        public String text() {
+            return "(" + outer.text() + ") and (" + inner.text() + ")";
+        }
+    }
+
+    /** A condition that is the literal {@code true} or {@code false}. */
+    record LiteralCondition(boolean value) implements StepWhenCondition {
+        @Override
+        public ParameterBindingResult<Boolean> evaluate(ExpressionScope scope) {
+            return new ParameterBindingResult.BoundValue<>(value);
+        }
+
+        @Override
+        public Set<String> references() {
+            return Set.of();
+        }
+
+        @Override
+        public String text() {
+            return Boolean.toString(value);
+        }
+    }
+
+    /** The condition of an Ansible task, which has already been evaluated as far as that is possible before the run. */
+    record TaskCondition(Map<String, HostTask> hosts) implements StepWhenCondition {
+        /**
+         * The task on one host that does not skip it.
+         *
+         * @param result the name by which guards refer to the result. It ends with an underscore and a unique number.
+         * @param guard a Jinja expression over the results of earlier steps, or empty if the step always runs
+         * @param description the guard in the words of the playbook
+         * @param sample the result that the step's read-only command had before the run, if it was read
+         */
+        public record HostTask(
+                String result,
+                Optional<String> guard,
+                String description,
+                Optional<CommandResult> sample,
+                Concealment concealment) {
+            /** Returns the action that takes the place of a skipped task, and that runs only if the guard has become true. */
+            public static Action createSkipCheck() {
+                return new ControllerEvaluatedAction.Fail(
+                        "the step is still not needed",
+                        RunTimeText.of("the plan has skipped this step, but its condition is true now; plan again"));
+            }
+
+            /** Returns the name under which a host stores the result of a command. */
+            public static String toFileName(String result) {
+                return "result-task-" + result.substring(result.lastIndexOf('_') + 1);
+            }
+        }
+
+        @Override
+        public ParameterBindingResult<Boolean> evaluate(ExpressionScope scope) {
+            return new ParameterBindingResult.BoundValue<>(
+                    hosts.containsKey(scope.host().name()));
+        }
+
+        @Override
+        public Set<String> references() {
+            return Set.of("vars.inventory_hostname");
+        }
+
+        @Override
+        public String text() {
+            return "the task applies to the host";
+        }
+    }
+
+    record ExpressionCondition(Template expression, String text) implements StepWhenCondition {
+        @Override
+        public ParameterBindingResult<Boolean> evaluate(ExpressionScope scope) {
+            return expression.evaluateCondition(scope);
+        }
+
+        @Override
+        public Set<String> references() {
+            return expression.references();
+        }
+    }
+}

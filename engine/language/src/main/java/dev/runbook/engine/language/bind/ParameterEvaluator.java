@@ -1,0 +1,108 @@
+package dev.runbook.engine.language.bind;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.RenderedTemplate;
+import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.SourcePosition;
+import dev.runbook.engine.language.expression.EvaluationResult;
+import dev.runbook.engine.language.expression.ExpressionScope;
+import dev.runbook.engine.language.expression.RunTimeBinder;
+import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Evaluates step parameters for one host. */
+record ParameterEvaluator(ExpressionScope scope, InvocationEnvironment environment, Consumer<Problem> problems) {
+
+    /** Evaluates a step parameter. Returns empty after reporting an error. */
+    Optional<Object> bind(ParameterValue slot) {
+        return switch (slot) {
+            case ParameterValue.ConstantParameter(var value) -> Optional.of(value);
+            case ParameterValue.ExpressionParameter(var condition, ParameterSchema.ConditionSchema _) ->
+                getValueOrReportError(new RunTimeBinder(condition, scope).bindCondition());
+            case ParameterValue.ExpressionParameter(var template, ParameterSchema.RunTimeTemplateSchema _) ->
+                getValueOrReportError(new RunTimeBinder(template, scope).bindText());
+            case ParameterValue.ExpressionParameter computed -> evaluateExpression(computed);
+            case ParameterValue.TemplateFileParameter file ->
+                bind(file.path()).flatMap(path -> render(file, (Path) path));
+            case ParameterValue.HostParameters(var records) ->
+                Optional.ofNullable(records.get(scope.host().name()));
+            case ParameterValue.OptionalParameter(var inner) -> bind(inner).map(Optional::of);
+            case ParameterValue.ListParameter(var items) ->
+                evaluateAllParameters(items).map(List::copyOf);
+            case ParameterValue.MapParameter(var entries) -> {
+                Map<String, Object> values = new LinkedHashMap<>();
+                entries.forEach((name, inner) -> bind(inner).ifPresent(value -> values.put(name, value)));
+                yield values.size() < entries.size() ? Optional.empty() : Optional.of(values);
+            }
+            case ParameterValue.MergedMapParameter(var mappings) ->
+                evaluateAllParameters(mappings).map(values -> {
+                    Map<Object, Object> merged = new LinkedHashMap<>();
+                    values.forEach(value -> merged.putAll((Map<?, ?>) value));
+                    return merged;
+                });
+            case ParameterValue.RecordParameter(var shape, var components, var position) ->
+                evaluateAllParameters(components)
+                        .flatMap(values ->
+                                createConverter(slot, position).constructRecord(shape, values, Optional.empty()));
+        };
+    }
+
+    private Optional<Object> render(ParameterValue.TemplateFileParameter file, Path path) {
+        return file.template()
+                .or(() -> file.files().parse(path, problems))
+                .flatMap(template -> getValueOrReportError(template.render(scope)))
+                .map(text -> new RenderedTemplate(String.valueOf(path.getFileName()), (SecretText) text));
+    }
+
+    private Optional<List<Object>> evaluateAllParameters(List<ParameterValue> slots) {
+        List<Object> values = new ArrayList<>();
+        slots.forEach(slot -> bind(slot).ifPresent(values::add));
+        return values.size() < slots.size() ? Optional.empty() : Optional.of(values);
+    }
+
+    private Optional<Object> evaluateExpression(ParameterValue.ExpressionParameter slot) {
+        var position = slot.template().scalar().position();
+        return switch (slot.template().evaluate(scope)) {
+            case EvaluationResult.EvaluationFailure(var problem) -> reportProblem(problem);
+            case EvaluationResult.MissingValue()
+            when slot.shape() instanceof ParameterSchema.OptionalSchema -> Optional.of(Optional.empty());
+            case EvaluationResult.MissingValue() ->
+                reportProblem(Problem.at(
+                        position,
+                        "missing-value",
+                        "a value is required here, but the expression evaluates to null",
+                        ""));
+            case EvaluationResult.EvaluatedValue(var value) ->
+                createConverter(slot, position).convert(value, slot.shape());
+        };
+    }
+
+    /**
+     * Creates a converter for parameter values. The converter's errors name the host only if the value can differ
+     * between hosts. An invalid runbook input is therefore reported only once.
+     */
+    private ValueConverter createConverter(ParameterValue slot, SourcePosition position) {
+        var isSameOnAllHosts =
+                slot.references().stream().allMatch(name -> name.startsWith("inputs.") || name.equals("result"));
+        var prefix = isSameOnAllHosts ? "" : "on host " + scope.host().name() + ": ";
+        return new ValueConverter(
+                environment, position, problem -> reportProblem(problem.withSummary(prefix + problem.summary())));
+    }
+
+    private Optional<Object> getValueOrReportError(EvaluationResult result) {
+        return result instanceof EvaluationResult.EvaluationFailure(var problem)
+                ? reportProblem(problem)
+                : Optional.of(((EvaluationResult.EvaluatedValue) result).value());
+    }
+
+    private Optional<Object> reportProblem(Problem problem) {
+        problems.accept(problem);
+        return Optional.empty();
+    }
+}

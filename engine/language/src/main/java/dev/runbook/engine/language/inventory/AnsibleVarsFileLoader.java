@@ -1,0 +1,237 @@
+package dev.runbook.engine.language.inventory;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.formats.yaml.LineIndexedText;
+import dev.runbook.engine.formats.yaml.YamlDialect;
+import dev.runbook.engine.formats.yaml.YamlDocument;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
+import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
+import dev.runbook.engine.language.inventory.sops.AgeInventoryDecryptor;
+import dev.runbook.engine.language.inventory.source.TextFile;
+import dev.runbook.engine.language.inventory.vault.AnsibleVaultDecryptor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Reads the {@code group_vars} and {@code host_vars} files next to an inventory, each once and on demand. */
+final class AnsibleVarsFileLoader {
+    private static final List<String> EXTENSIONS = List.of("", ".yml", ".yaml", ".json");
+
+    /**
+     * The file name extensions of encrypted variable files: files for Ansible's SOPS plugin, and files that are
+     * entirely encrypted with age.
+     */
+    private static final List<String> ENCRYPTED_EXTENSIONS =
+            List.of(".sops.yml", ".sops.yaml", ".sops.json", ".age", ".yml.age", ".yaml.age", ".json.age");
+
+    private final Path directory;
+    private final Path displayDirectory;
+    private final InventoryDecryptor opaque;
+    private final AgeInventoryDecryptor age;
+    private final Consumer<Problem> problems;
+    private final Map<String, Map<String, YamlValue>> cache = new HashMap<>();
+
+    /**
+     * Creates a loader for the Ansible variable files in a directory. {@code displayDirectory} is the path of that
+     * directory as given on the command line.
+     */
+    AnsibleVarsFileLoader(
+            Path directory,
+            Path displayDirectory,
+            InventoryDecryptor opaque,
+            AgeInventoryDecryptor age,
+            Consumer<Problem> problems) {
+        this.opaque = opaque;
+        this.age = age;
+        this.directory = directory;
+        this.displayDirectory = displayDirectory;
+        this.problems = problems;
+    }
+
+    Map<String, YamlValue> readGroupVariables(String group) {
+        return readCached("group_vars/" + group);
+    }
+
+    Map<String, YamlValue> readHostVariables(String host) {
+        return readCached("host_vars/" + host);
+    }
+
+    private Map<String, YamlValue> readCached(String name) {
+        return cache.computeIfAbsent(name, this::readVariablesForHostOrGroup);
+    }
+
+    /**
+     * Reads the Ansible variables of a host or group. As in Ansible, all files in the directory named after the host or
+     * group are read. If there is no such directory, the first file with that name is read. Encrypted files with that
+     * name are read last.
+     */
+    private Map<String, YamlValue> readVariablesForHostOrGroup(String name) {
+        Map<String, YamlValue> vars = new LinkedHashMap<>();
+        var plain = directory.resolve(name);
+        if (Files.isDirectory(plain)) {
+            listFilesRecursively(plain).forEach(file -> addVariablesFromFile(file, vars));
+        } else {
+            findFiles(name, EXTENSIONS).findFirst().ifPresent(file -> addVariablesFromFile(file, vars));
+        }
+        findFiles(name, ENCRYPTED_EXTENSIONS).forEach(file -> addVariablesFromFile(file, vars));
+        return vars;
+    }
+
+    private Stream<Path> findFiles(String name, List<String> extensions) {
+        return extensions.stream()
+                .map(extension -> directory.resolve(name + extension))
+                .filter(Files::isRegularFile);
+    }
+
+    private List<Path> listFilesRecursively(Path path) {
+        List<Path> files = new ArrayList<>();
+        try (var entries = Files.newDirectoryStream(path)) {
+            List<Path> sorted = new ArrayList<>();
+            entries.forEach(sorted::add);
+            sorted.sort(null);
+            for (var entry : sorted) {
+                var file = entry.getFileName().toString();
+                if (file.startsWith(".") || file.endsWith("~")) {
+                    continue;
+                }
+                if (Files.isDirectory(entry)) {
+                    files.addAll(listFilesRecursively(entry));
+                } else if (isVariablesFile(file)) {
+                    files.add(entry);
+                }
+            }
+        } catch (IOException failed) {
+            problems.accept(Problem.onCommandLine(
+                    "file-unreadable",
+                    "cannot read " + formatPath(path) + ": " + failed.getMessage(),
+                    "check the directory permissions"));
+        }
+        return files;
+    }
+
+    private static boolean isVariablesFile(String file) {
+        return !file.contains(".")
+                || file.endsWith(".age")
+                || EXTENSIONS.stream().anyMatch(extension -> !extension.isEmpty() && file.endsWith(extension));
+    }
+
+    private void addVariablesFromFile(Path path, Map<String, YamlValue> vars) {
+        var encrypted = AgeInventoryDecryptor.readEncryptedHeader(path, formatPath(path));
+        if (encrypted.isPresent()) {
+            addAgeFile(path, encrypted.get(), vars);
+            return;
+        }
+        switch (TextFile.read(path, formatPath(path))) {
+            case TextFile.UnreadableFile(var problem) -> problems.accept(problem);
+            case TextFile.FileContents(var name, var content)
+            when AnsibleVaultDecryptor.isEncrypted(content) -> addVaultFile(name, content, vars);
+            case TextFile.FileContents(var name, var content) -> {
+                var document = YamlDocument.parse(name, content, YamlDialect.INVENTORY);
+                document.problems().forEach(problems);
+                document.root().ifPresent(root -> addVariablesFromDocument(age.read(root), vars));
+            }
+        }
+    }
+
+    /** Reads a YAML file. The values of a file that Ansible Vault has encrypted are replaced by placeholders. */
+    static Optional<YamlValue> readDocument(
+            Path path, String name, Optional<InventoryDecryptor> decryptor, Consumer<Problem> problems) {
+        var file = TextFile.read(path, name);
+        if (!(file instanceof TextFile.FileContents(var _, var content))) {
+            problems.accept(((TextFile.UnreadableFile) file).problem());
+            return Optional.empty();
+        }
+        if (!AnsibleVaultDecryptor.isEncrypted(content)) {
+            var document = YamlDocument.parse(name, content, YamlDialect.INVENTORY);
+            document.problems().forEach(problems);
+            return document.root();
+        }
+        var root = decryptor.flatMap(present -> present.decrypt(content, name)
+                .flatMap(plain ->
+                        YamlDocument.parse(name, plain, YamlDialect.INVENTORY).root())
+                .map(plain -> present.hidePlaintext(plain, createPlaceholder(new LineIndexedText(name, content)))));
+        if (root.isEmpty()) {
+            problems.accept(
+                    Problem.onCommandLine("vault-password", "cannot decrypt " + name, SecretResolver.DECRYPTION_HINT));
+        }
+        return root;
+    }
+
+    private void addVaultFile(String name, String content, Map<String, YamlValue> vars) {
+        var plain = opaque.decrypt(content, name);
+        if (plain.isEmpty() || !addDecryptedVariables(plain.get(), new LineIndexedText(name, content), vars)) {
+            vars.put(InventoryHost.UNREADABLE_FILE, createPlaceholder(new LineIndexedText(name, content)));
+            problems.accept(Problem.onCommandLine(
+                            "vault-file",
+                            name + " is encrypted with Ansible Vault, so its variables are ignored",
+                            "pass the vault password with --vault-password-file FILE or --ask-vault-pass, or move the"
+                                    + " connection variables to another file")
+                    .asWarning());
+        }
+    }
+
+    private void addAgeFile(Path path, LineIndexedText encryptedFile, Map<String, YamlValue> vars) {
+        var position = createPlaceholder(encryptedFile).position();
+        var plain = age.decryptFile(path, position);
+        if (plain.isEmpty()) {
+            vars.put(InventoryHost.UNREADABLE_FILE, createPlaceholder(encryptedFile));
+        } else if (!addDecryptedVariables(plain.get(), encryptedFile, vars)) {
+            problems.accept(Problem.at(
+                    position,
+                    "inventory-structure",
+                    "the decrypted content of this variables file is not a mapping",
+                    "view the content with `age -d " + position.file() + "`, and use the format `name: value`"));
+        }
+    }
+
+    /**
+     * Adds the Ansible variables from a decrypted file. Parse errors are reported without details, because the content
+     * is secret.
+     *
+     * @param encryptedFile the encrypted file. Error messages about any of its values point to its first line.
+     */
+    private boolean addDecryptedVariables(String plain, LineIndexedText encryptedFile, Map<String, YamlValue> vars) {
+        var root = YamlDocument.parse(
+                        createPlaceholder(encryptedFile).position().file(), plain, YamlDialect.INVENTORY)
+                .root();
+        if (root.isEmpty() || !(root.get() instanceof Mapping mapping)) {
+            return false;
+        }
+        Map<String, YamlValue> fileVars = new LinkedHashMap<>();
+        YamlInventoryParser.copyVariables(mapping, fileVars);
+        fileVars.forEach(
+                (variable, value) -> vars.put(variable, opaque.hidePlaintext(value, createPlaceholder(encryptedFile))));
+        return true;
+    }
+
+    private static Scalar createPlaceholder(LineIndexedText encryptedFile) {
+        return encryptedFile.createScalar(
+                encryptedFile.position(0, 0, Math.max(1, encryptedFile.line(0).length())), "", ScalarKind.OPAQUE);
+    }
+
+    private void addVariablesFromDocument(YamlValue root, Map<String, YamlValue> vars) {
+        if (root instanceof Mapping mapping) {
+            YamlInventoryParser.copyVariables(mapping, vars);
+        } else if (!(root instanceof Scalar scalar && scalar.isNull())) {
+            problems.accept(Problem.at(
+                    root.position(),
+                    "inventory-structure",
+                    "a variables file must be a mapping, not " + root.describe(),
+                    "use the format `name: value`"));
+        }
+    }
+
+    private String formatPath(Path path) {
+        return displayDirectory.resolve(directory.relativize(path)).toString();
+    }
+}

@@ -1,0 +1,37 @@
+package dev.runbook.engine.language.inventory;
+
+import dev.runbook.api.model.SecretMasker;
+import dev.runbook.api.model.Sha256;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Computes a fingerprint for each host, so that a plan cannot be applied with a different inventory. */
+public final class InventoryFingerprint {
+    private InventoryFingerprint() {}
+
+    /** Returns, for each host, a hash of its groups, connection settings and non-secret variables. */
+    public static SortedMap<String, String> of(Inventory inventory) {
+        var fingerprints = new TreeMap<String, String>();
+        inventory
+                .declared()
+                .orElse(inventory)
+                .hosts()
+                .forEach(host -> fingerprints.put(host.name(), Sha256.hashText(toCanonicalText(host))));
+        return fingerprints;
+    }
+
+    private static String toCanonicalText(InventoryHost host) {
+        var text = new StringBuilder();
+        text.append(host.groups()).append('\n');
+        if (host.connectionSettings() instanceof ConnectionSettingsResult.ValidSettings(var connection, var warnings)) {
+            text.append(connection).append('\n');
+        }
+        new TreeMap<>(host.vars()).forEach((name, value) -> {
+            // A short secret could be guessed from its hash.
+            if (!SecretMasker.mentionsSecret(name)) {
+                text.append(name).append('=').append(value.toJavaValue()).append('\n');
+            }
+        });
+        return text.toString();
+    }
+}

@@ -1,0 +1,58 @@
+package dev.runbook.engine.language.inventory;
+
+import dev.runbook.api.model.SourcePosition;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The hosts and groups as declared, before variable precedence and group nesting are resolved. Several inventories are
+ * merged by parsing them all into one instance of this class.
+ */
+final class UnresolvedInventory {
+    static final class UnresolvedGroup {
+        final Map<String, YamlValue> vars = new LinkedHashMap<>();
+        /** The child groups, each with its source position in the inventory file. */
+        final Map<String, SourcePosition> children = new LinkedHashMap<>();
+
+        final Set<String> hosts = new LinkedHashSet<>();
+        /** Whether an inventory defines the group's content. A group that is only referenced may be a misspelling. */
+        boolean defined;
+    }
+
+    final Map<String, UnresolvedGroup> groups = new LinkedHashMap<>();
+    final Map<String, Map<String, YamlValue>> hosts = new LinkedHashMap<>();
+
+    /** The file in which each host first appears. Hosts from the command line have no entry. */
+    final Map<String, Path> sources = new HashMap<>();
+
+    Optional<Path> currentFile = Optional.empty();
+
+    final String exportHint;
+
+    UnresolvedInventory(String exportHint) {
+        this.exportHint = exportHint;
+        getOrCreateGroup(InventoryGroup.ALL).defined = true;
+        getOrCreateGroup(InventoryGroup.UNGROUPED).defined = true;
+    }
+
+    UnresolvedGroup getOrCreateGroup(String name) {
+        return groups.computeIfAbsent(name, ignored -> new UnresolvedGroup());
+    }
+
+    void addHost(String group, String host) {
+        if (hosts.putIfAbsent(host, new LinkedHashMap<>()) == null) {
+            currentFile.ifPresent(file -> sources.put(host, file));
+        }
+        getOrCreateGroup(group).hosts.add(host);
+    }
+
+    Map<String, YamlValue> getOrCreateHostVars(String host) {
+        return hosts.computeIfAbsent(host, ignored -> new LinkedHashMap<>());
+    }
+}

@@ -1,0 +1,111 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.model.RunTimeText;
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
+import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
+import dev.runbook.engine.jinja.DeferredValues;
+import dev.runbook.engine.jinja.JinjaValue;
+import dev.runbook.engine.jinja.Values;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the variables of a role against its {@code argument_specs}. As in Ansible, this is the role's first task. */
+record ArgumentSpecs(TaskScope scope) {
+    /** The module of that task. It is not Ansible's {@code validate_argument_spec}, which has other arguments. */
+    static final String MODULE = "argument specs";
+
+    /** Creates the validation task for a role's entry point. Returns empty if that entry point declares no options. */
+    static Optional<Mapping> createTask(Map<String, Object> meta, String entryPoint) {
+        return Optional.ofNullable((YamlValue) meta.get("argument_specs"))
+                .flatMap(specs -> Task.find(Task.asMapping(specs, "argument_specs"), entryPoint))
+                .flatMap(spec -> Task.asMapping(spec, "a specification").findMappingEntry("options"))
+                .map(options -> new Mapping(
+                        options.key().position(),
+                        List.of(
+                                new MappingEntry(options.key().withText(MODULE), options.value()),
+                                new MappingEntry(
+                                        options.key().withText("tags"),
+                                        options.key().withText("always")))));
+    }
+
+    Outcome check() {
+        var defined = scope.listVariableNames();
+        return findViolations(
+                        Task.asMapping(scope.task.getCall().value(), "options"),
+                        name -> defined.contains(name) || name.startsWith("ansible_") ? scope.lookUp(name) : null)
+                .reduce((first, second) -> first + "; " + second)
+                .<Outcome>map(text -> new Outcome.Failure(RunTimeText.of(text)))
+                .orElseGet(Outcome.Passed::new);
+    }
+
+    private Stream<String> findViolations(Mapping options, Function<String, @Nullable Object> values) {
+        return options.entries().stream().flatMap(option -> {
+            var spec = Task.asMapping(option.value(), "an option");
+            var value = values.apply(option.name());
+            boolean isRequired = findText(spec, "required")
+                    .flatMap(ModuleArguments::parseBoolean)
+                    .orElse(false);
+            if (value == null || value instanceof JinjaValue.Undefined) {
+                return isRequired ? Stream.of(option.name() + " is required") : Stream.empty();
+            }
+            if (value == JinjaValue.None.NONE
+                    && !isRequired
+                    && Task.find(spec, "default").isEmpty()) {
+                return Stream.empty();
+            }
+            if (findText(spec, "type").equals(Optional.of("list"))
+                    && (value instanceof List || value instanceof String)) {
+                List<?> items = value instanceof List<?> list ? list : CommandModules.splitList(value);
+                return items.stream().flatMap(item -> findViolations(option.name(), item, spec, "elements"));
+            }
+            return findViolations(option.name(), value, spec, "type");
+        });
+    }
+
+    private Stream<String> findViolations(String name, Object value, Mapping spec, String typeKey) {
+        if (value instanceof JinjaValue.Secret) {
+            return Stream.empty();
+        }
+        var known = value instanceof JinjaValue.Deferred ? DeferredValues.assumeAll(value) : value;
+        var type = findText(spec, typeKey).orElse("raw");
+        boolean isConvertible = switch (type) {
+            case "bool" -> ModuleArguments.parseBoolean(known).isPresent();
+            case "int" -> known instanceof Boolean || known.toString().strip().matches("[-+]?\\d+(\\.0*)?");
+            case "float" -> known instanceof Boolean || known.toString().strip().matches("[-+\\d.eE]+");
+            case "list" -> !(known instanceof Map) && known != JinjaValue.None.NONE;
+            case "dict" -> known instanceof Map || (known instanceof String text && text.matches("(?s)\\{.*|.*=.*"));
+            default -> true;
+        };
+        if (!isConvertible) {
+            return Stream.of(name + " must have the type " + type);
+        }
+        if (known instanceof Map<?, ?> map) {
+            return Task.find(spec, "options").stream()
+                    .flatMap(options -> findViolations(Task.asMapping(options, "options"), map::get))
+                    .map(violation -> name + "." + violation);
+        }
+        var choices = Task.find(spec, "choices")
+                .flatMap(scope::evaluateNow)
+                .map(CommandModules::splitList)
+                .orElse(List.of());
+        return choices.isEmpty() || choices.stream().anyMatch(choice -> isSame(choice, known))
+                ? Stream.empty()
+                : Stream.of(name + " must be one of " + String.join(", ", choices));
+    }
+
+    /** A choice such as {@code 'yes'} also matches the boolean that YAML makes of the unquoted word. */
+    private static boolean isSame(String choice, Object value) {
+        return choice.equals(Values.toText(value))
+                || ModuleArguments.parseBoolean(choice).filter(value::equals).isPresent();
+    }
+
+    private Optional<String> findText(Mapping spec, String key) {
+        return Task.find(spec, key).map(scope::evaluateText);
+    }
+}

@@ -1,0 +1,291 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.action.CommandOptions;
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
+import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.model.CommandText;
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.jinja.DeferredValues;
+import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.JinjaValue;
+import dev.runbook.engine.jinja.Values;
+import dev.runbook.engine.language.expression.ExpressionErrors;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The modules that run a command or read from a host. Their results can be registered. */
+record CommandModules(TaskScope scope, ModuleArguments arguments) {
+    /** Ansible sets no limit, but a run must not wait forever. */
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
+
+    /** The task variable with the undo of a command. Ansible ignores it like any other unused variable. */
+    private static final String UNDO = "runbook_undo";
+
+    /** The value of {@link #UNDO} that runs the command again after the rollback has restored the files. */
+    private static final String REPEAT = "repeat";
+
+    private static final String RESULT = Outcome.Command.RESULT;
+    private static final String JSON = "(" + RESULT + ".stdout | from_json)";
+    private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)|\\$\\{(\\w+)}|^~(?=/|$)|[^$]+|\\$");
+
+    Optional<Outcome> find(String module) {
+        return Optional.ofNullable(
+                switch (module) {
+                    case "command", "shell", "raw" -> createCommand(!module.equals("command"));
+                    case "stat" -> {
+                        var path = arguments
+                                .alias("path", "dest", "name")
+                                .alias("checksum_algorithm", "checksum", "checksum_algo")
+                                .takeText("path");
+                        var algorithm =
+                                arguments.ignore("get_mime", "get_attributes").takeText("checksum_algorithm", "sha1");
+                        yield createRead(
+                                "read the status of " + path,
+                                Map.of("stat", JSON),
+                                Map.of(),
+                                "stat",
+                                requireExpanded(path),
+                                arguments.takeFlag("follow", false) ? "-L" : "",
+                                arguments.takeFlag("get_checksum", true) ? algorithm : "");
+                    }
+                    case "slurp" -> {
+                        var path = arguments.alias("src", "path").takeText("src");
+                        var fields = Map.of(
+                                "content",
+                                RESULT + ".stdout",
+                                "encoding",
+                                "'base64'",
+                                "source",
+                                DeferredValues.format(path));
+                        yield createRead("read " + path, fields, Map.of(), "slurp", requireExpanded(path));
+                    }
+                    case "find" -> createSearch();
+                    case "package_facts" -> {
+                        arguments.ignore("manager", "strategy");
+                        yield createRead("list the packages", Map.of(), Map.of("packages", JSON), "packages");
+                    }
+                    case "service_facts" ->
+                        createRead("list the services", Map.of(), Map.of("services", JSON), "services");
+                    case "getent" -> {
+                        var database = arguments.takeText("database");
+                        yield createRead(
+                                "read the database " + database,
+                                Map.of(),
+                                Map.of("getent_" + database, JSON),
+                                "getent",
+                                database,
+                                arguments.takeText("key", ""),
+                                arguments.takeText("split", database.matches("passwd|group|g?shadow") ? ":" : " "),
+                                String.valueOf(arguments.takeFlag("fail_key", true)));
+                    }
+                    default -> null;
+                });
+    }
+
+    private Outcome createSearch() {
+        var paths =
+                splitList(arguments.alias("paths", "name", "path").take("paths").orElse(List.of()));
+        var patterns = splitList(
+                arguments.alias("patterns", "pattern").take("patterns").orElse("*"));
+        var type = Map.of("file", "f", "directory", "d", "link", "l", "any", "f,d,l,p,s,b,c")
+                .get(arguments.takeText("file_type", "file"));
+        if (type == null || paths.isEmpty() || !paths.stream().allMatch(path -> path.startsWith("/"))) {
+            throw new IllegalArgumentException(
+                    "find needs absolute `paths`, and file, directory, link or any as `file_type`");
+        }
+        var words = new ArrayList<>(paths);
+        words.addAll(List.of(
+                "-mindepth", "1", "-maxdepth", arguments.takeFlag("recurse", false) ? "999" : "1", "-type", type));
+        words.addAll(
+                arguments.takeFlag("hidden", false)
+                        ? List.of("(", "-false")
+                        : List.of("!", "-name", ".*", "(", "-false"));
+        // In Python's patterns, a backslash and a caret after a bracket are ordinary characters.
+        patterns.forEach(pattern -> words.addAll(
+                List.of("-o", "-name", pattern.replace("\\", "\\\\").replace("[^", "[\\^"))));
+        words.add(")");
+        return createRead(
+                "list the files in " + String.join(", ", paths),
+                Map.of("files", JSON, "matched", "(" + JSON + " | length)"),
+                Map.of(),
+                "find",
+                words.toArray(String[]::new));
+    }
+
+    static List<String> splitList(Object value) {
+        return value instanceof List<?> items
+                ? items.stream().map(Values::toText).toList()
+                : List.of(Values.toText(value).split(",", -1));
+    }
+
+    private Outcome createRead(
+            String description, Map<String, String> fields, Map<String, String> facts, String script, String... words) {
+        var all = new HashMap<>(fields);
+        all.put("failed", "(" + RESULT + ".code != 0)");
+        var action = createReadAction(description, Optional.empty(), script, words);
+        return new Outcome.Command(action, Outcome.Preview.ALWAYS, false, all, facts, Optional.empty());
+    }
+
+    private RunCommandAction createReadAction(
+            String description, Optional<String> directory, String script, String... words) {
+        var text =
+                ShellScript.of(CommandModules.class, script + ".sh").readText().replaceAll("(?m)^#.*\n", "");
+        return new RunCommandAction(
+                switchUser(prepend(List.of("sh", "-c", text, script), List.of(words))),
+                directory,
+                Duration.ofMinutes(10),
+                new CommandSideEffect.NoSideEffect(),
+                Optional.of(description),
+                Optional.of(CommandOptions.of(Map.of(), List.of(0))));
+    }
+
+    private Outcome createCommand(boolean usesShell) {
+        arguments.alias("cmd", FreeForm.TEXT).ignore("warn").ignoreIf("strip_empty_ends", "true");
+        var words = arguments.take("argv").map(Values::toList).map(CommandModules::splitList);
+        if (arguments.values().get("cmd") instanceof JinjaValue.Secret) {
+            throw JinjaException.of(
+                    JinjaException.Kind.SECRET,
+                    ExpressionErrors.createSecretMisuseProblem(scope.task.own().position()));
+        }
+        var line = words.isPresent() ? "" : arguments.takeText("cmd");
+        var shell = arguments.takeText("executable", "/bin/sh");
+        var argv = usesShell ? List.of(shell, "-c", line) : words.orElseGet(() -> CommandText.splitCommandLine(line));
+
+        if (!usesShell && arguments.takeFlag("expand_argument_vars", true)) {
+            argv = expandVariables(argv);
+        }
+        if (arguments.values().containsKey("stdin")) {
+            var input = arguments.takeText("stdin") + (arguments.takeFlag("stdin_add_newline", true) ? "\n" : "");
+            argv = prepend(List.of("sh", "-c", "printf %s \"$0\" | \"$@\"", input), argv);
+        }
+        var environment = TaskEvaluator.readEnvironment(scope);
+        List<String> launcher = List.of();
+        if (!environment.isEmpty() && new TaskUser(scope).findOtherUser().isPresent()) {
+            // Variables such as LD_PRELOAD must not reach the programs that still run as root, so the variables
+            // get other names until the switch. An argument would show a secret in the process list.
+            var script = new StringBuilder();
+            for (var name : new TreeSet<>(environment.keySet())) {
+                script.append("export %1$s=\"$RUNBOOK_ENV_%1$s\"; unset RUNBOOK_ENV_%1$s; ".formatted(name));
+            }
+            launcher = List.of("/bin/sh", "-c", script + "exec \"$@\"", "sh");
+            environment = environment.entrySet().stream()
+                    .collect(Collectors.toMap(entry -> "RUNBOOK_ENV_" + entry.getKey(), Map.Entry::getValue));
+        }
+        launcher = switchUser(launcher);
+        argv = prepend(launcher, argv);
+        var directory =
+                Optional.of(requireExpanded(arguments.takeText("chdir", ""))).filter(text -> !text.isEmpty());
+        if (directory.isEmpty() && new TaskUser(scope).isLocal()) {
+            directory = Optional.of(scope.play.directory.toString());
+        }
+        if (directory.orElse("").startsWith("~")) {
+            throw Refusals.unsupported("~ in `chdir`", "write out the path");
+        }
+        var creates = requireExpanded(arguments.takeText("creates", ""));
+        var removes = requireExpanded(arguments.takeText("removes", ""));
+        var action = new RunCommandAction(
+                argv,
+                directory,
+                TaskEvaluator.findTimeout(scope).orElse(DEFAULT_TIMEOUT),
+                readSideEffect(argv, prepend(launcher, List.of(usesShell ? shell : "/bin/sh", "-c"))),
+                Optional.empty(),
+                Optional.of(CommandOptions.of(environment, List.of(0))));
+        var fields = new HashMap<>(
+                Map.of("failed", "(" + RESULT + ".code != 0)", "cmd", DeferredValues.format(usesShell ? line : argv)));
+        // Ansible reports the error number of a missing program, where timeout(1) exits with 127.
+        fields.put(
+                "rc",
+                usesShell
+                        ? RESULT + ".code"
+                        : "(2 if %1$s.code == 127 and 'timeout: ' in %1$s.stderr else %1$s.code)".formatted(RESULT));
+        if (!scope.task.getModule().equals("raw")) {
+            fields.put(
+                    "msg",
+                    "('Error executing command.' if %s != %2$s.code else 'non-zero return code' if %2$s.code else '')"
+                            .formatted(fields.get("rc"), RESULT));
+        }
+        for (var stream : List.of("stdout", "stderr")) {
+            fields.put(stream, RESULT + "." + stream);
+            fields.put(stream + "_lines", RESULT + "." + stream + ".splitlines()");
+        }
+        Optional<RunCommandAction> skipCheck = Optional.empty();
+        if (!creates.isEmpty() || !removes.isEmpty()) {
+            var paths = (creates + " " + removes).strip();
+            skipCheck = Optional.of(
+                    createReadAction("check whether " + paths + " exists", directory, "creates", creates, removes));
+        }
+        return new Outcome.Command(action, Outcome.Preview.declaredBy(scope), true, fields, Map.of(), skipCheck);
+    }
+
+    /**
+     * Reads the undo from the task's own variables. An inherited variable would give many commands the same undo.
+     *
+     * @param shell the words that run a line of shell with the user and the environment of the task
+     */
+    private CommandSideEffect readSideEffect(List<String> argv, List<String> shell) {
+        var written = scope.task.find("vars").flatMap(variables -> Task.find(Task.asMapping(variables, "vars"), UNDO));
+        var value = written.flatMap(scope::evaluateNow);
+        if (value.isEmpty()) {
+            return new CommandSideEffect.PermanentSideEffect();
+        }
+        if (!(value.get() instanceof String line) || line.isBlank()) {
+            throw Refusals.invalid(
+                    written.orElseThrow(),
+                    UNDO + " must be `" + REPEAT + "`, or a line of shell that contains no secret");
+        }
+        return new CommandSideEffect.ReversibleSideEffect(
+                line.strip().equals(REPEAT) ? argv : prepend(shell, List.of(line)));
+    }
+
+    /** The command module expands environment variables and a leading tilde, and leaves an unknown variable as it is. */
+    private static List<String> expandVariables(List<String> argv) {
+        if (argv.stream().noneMatch(word -> word.matches("(?s)~(/.*)?|.*\\$\\{?[A-Za-z_].*"))) {
+            return argv;
+        }
+        var words = argv.stream()
+                .map(word -> word.isEmpty()
+                        ? "''"
+                        : VARIABLE.matcher(word).replaceAll(part -> {
+                            var name = part.group().equals("~") && part.start() == 0
+                                    ? "HOME"
+                                    : Objects.requireNonNullElse(
+                                            part.group(1), Objects.requireNonNullElse(part.group(2), ""));
+                            return Matcher.quoteReplacement(
+                                    name.matches("[A-Za-z_]\\w*")
+                                            ? "\"${" + name + "-\"\\"
+                                                    + part.group().replace("~", "$HOME") + "\"}\""
+                                            : CommandText.formatCommandLine(List.of(part.group())));
+                        }));
+        return List.of("sh", "-c", words.collect(Collectors.joining(" ", "exec ", "")));
+    }
+
+    private List<String> switchUser(List<String> argv) {
+        return new TaskUser(scope)
+                .findOtherUser()
+                .map(user -> prepend(List.of("/sbin/runuser", "-u", user, "--"), argv))
+                .orElse(argv);
+    }
+
+    /** Ansible expands these forms. Taken literally, they would hide a file, and a guarded command would overwrite it. */
+    private static String requireExpanded(String path) {
+        if (path.matches("(?s)~[^/].*|.*\\$[{\\w].*")) {
+            throw Refusals.unsupported("$NAME or ~USER in a path", "write out the path");
+        }
+        return path;
+    }
+
+    private static List<String> prepend(List<String> wrapper, List<String> argv) {
+        return Stream.concat(wrapper.stream(), argv.stream()).toList();
+    }
+}

@@ -1,0 +1,16 @@
+package dev.runbook.engine.language.playbooks;
+
+import java.util.List;
+
+/** A part of a play after its static imports have been read. */
+sealed interface PlayNode {
+    record Single(Task task) implements PlayNode {}
+
+    record Block(List<PlayNode> tasks, List<PlayNode> rescue, List<PlayNode> always) implements PlayNode {
+        Block(List<PlayNode> tasks) {
+            this(tasks, List.of(), List.of());
+        }
+    }
+
+    record RoleRun(Role role, List<PlayNode> dependencies, List<PlayNode> tasks) implements PlayNode {}
+}

@@ -1,0 +1,247 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
+import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
+import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
+import dev.runbook.engine.jinja.JinjaException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Reads the tasks and roles of a play, and follows their static imports. Methods throw {@link JinjaException}. */
+record PlayReader(Expansion expansion, Play play) {
+    private static final int MAX_DEPTH = 60;
+
+    /**
+     * The arguments of {@code include_role} and {@code import_role}.
+     *
+     * @param files the file to read in place of {@code main}, by the part of the role
+     */
+    private record Inclusion(Map<String, String> files, boolean allowsDuplicates, boolean validates) {}
+
+    /** Reads a list of tasks. An invalid task is reported and left out. */
+    List<PlayNode> readTasks(Optional<YamlValue> list, Task parent) {
+        if (parent.parents().size() > MAX_DEPTH) {
+            throw Refusals.create(
+                    "include-cycle",
+                    "the includes are nested more than " + MAX_DEPTH + " levels deep",
+                    "remove the cycle");
+        }
+        var nodes = new ArrayList<PlayNode>();
+        for (var item : Task.listItems(list.filter(value -> !(value instanceof Scalar scalar && scalar.isNull())))) {
+            expansion.reportFailures(
+                    item, () -> nodes.add(readTask(parent.createChild(Task.asMapping(item, "a task")))));
+        }
+        return nodes;
+    }
+
+    private PlayNode readTask(Task task) {
+        if (task.own().keys().contains("block")) {
+            rejectKeys(
+                    task,
+                    "a block",
+                    key -> !key.matches("block|rescue|always")
+                            && (!Task.KEYWORDS.contains(key) || key.matches("loop|register|until")));
+            return new PlayNode.Block(
+                    readTasks(task.find("block"), task),
+                    readTasks(task.find("rescue"), task),
+                    readTasks(task.find("always"), task));
+        }
+        var module = task.getModule();
+        if (module.equals("action") || module.equals("local_action")) {
+            return readTask(rewriteAction(task));
+        }
+        if (module.equals("include_tasks") || module.equals("include_role")) {
+            rejectKeys(task, module, key -> key.matches("become.*|delegate_to|environment"));
+        }
+        if (!module.equals("import_tasks") && !module.equals("import_role")) {
+            return new PlayNode.Single(task);
+        }
+        if (task.own().keys().stream().anyMatch(key -> key.equals("loop") || key.startsWith("with_"))) {
+            throw Refusals.create(
+                    "wrong-value", module + " cannot have a loop", "use " + module.replace("import", "include"));
+        }
+        var arguments = expansion.createStaticScope(task, play).evaluateArguments();
+        return module.equals("import_tasks")
+                ? new PlayNode.Block(readTaskFile(arguments, task, task))
+                : readIncludedRole(arguments, task, true);
+    }
+
+    /** Ansible rejects these keys too. If they were ignored, the tasks could run as another user or on another host. */
+    private static void rejectKeys(Task task, String owner, Predicate<String> isInvalid) {
+        for (var entry : task.own().entries()) {
+            if (isInvalid.test(entry.name())) {
+                throw Refusals.create(
+                                "wrong-value",
+                                owner + " cannot have the key " + entry.name(),
+                                "correct the key, or move it to the tasks")
+                        .at(entry.key().position());
+            }
+        }
+    }
+
+    /** Turns {@code action: MODULE ARGUMENTS} into the usual form. */
+    private static Task rewriteAction(Task task) {
+        var call = task.getCall();
+        var entries = new ArrayList<>(Task.without(task.own(), call.name()).entries());
+        if (call.value() instanceof Mapping mapping
+                && Task.find(mapping, "module").orElse(null) instanceof Scalar module) {
+            entries.add(new MappingEntry(module, Task.without(mapping, "module")));
+        } else if (call.value() instanceof Scalar text) {
+            var words = (text.text().strip() + " ").split("\\s", 2);
+            entries.add(new MappingEntry(text.withText(words[0]), FreeForm.createScalar(text, words[1])));
+        } else {
+            throw Refusals.invalid(call.value(), "an action must name a module");
+        }
+        if (call.name().equals("local_action")) {
+            entries.add(new MappingEntry(
+                    call.key().withText("delegate_to"), call.key().withText("localhost")));
+        }
+        return task.withKeys(new Mapping(task.own().position(), entries));
+    }
+
+    /** Reads the file that {@code include} names, as the children of {@code parent}. */
+    List<PlayNode> readTaskFile(ModuleArguments arguments, Task include, Task parent) {
+        var name = arguments.alias("file", FreeForm.TEXT).takeText("file");
+        TaskScope.requireNoneLeft(arguments);
+        return readTasks(Optional.of(expansion.files.read(expansion.files.locateTasks(name, include, play))), parent);
+    }
+
+    /** Reads the role of an {@code include_role} or {@code import_role} task. */
+    PlayNode.RoleRun readIncludedRole(ModuleArguments arguments, Task parent, boolean isStatic) {
+        var name = arguments.alias("name", "role").takeText("name");
+        boolean isPublic = arguments.takeFlag("public", isStatic);
+        boolean allowsDuplicates = arguments.takeFlag("allow_duplicates", true);
+        var files = new HashMap<String, String>();
+        for (var part : List.of("tasks", "vars", "defaults", "handlers")) {
+            arguments.take(part + "_from").ifPresent(file -> files.put(part, file.toString()));
+        }
+        boolean validates = arguments.takeFlag("rolespec_validate", true);
+        TaskScope.requireNoneLeft(arguments);
+        var entry = Task.filter(parent.own(), "vars"::equals);
+        // The parameters of the enclosing role override those of the included roles.
+        var inside =
+                parent.withParameters(parent.findRole().map(Role::parameters).orElse(Map.of()));
+        var handlers = new ArrayList<Task>();
+        var node =
+                readRole(name, entry, Optional.of(new Inclusion(files, allowsDuplicates, validates)), inside, handlers);
+        play.includedHandlers.addAll(handlers);
+        if (isPublic) {
+            play.roles.add(node.role());
+        }
+        return node;
+    }
+
+    /** Reads the entries under {@code roles} or {@code dependencies}. */
+    List<PlayNode.RoleRun> readRoles(Optional<YamlValue> list, Task parent, List<Task> handlers) {
+        var nodes = new ArrayList<PlayNode.RoleRun>();
+        for (var item : Task.listItems(list)) {
+            expansion.reportFailures(item, () -> {
+                var entry = item instanceof Mapping mapping ? mapping : new Mapping(item.position(), List.of());
+                var task = parent.createChild(
+                        Task.filter(entry, key -> Task.KEYWORDS.contains(key) && !key.equals("vars")));
+                var name = Task.find(entry, "role")
+                        .or(() -> Task.find(entry, "name"))
+                        .orElse(item);
+                nodes.add(readRole(
+                        expansion.createStaticScope(task, play).evaluateText(name),
+                        entry,
+                        Optional.empty(),
+                        task,
+                        handlers));
+            });
+        }
+        return nodes;
+    }
+
+    private PlayNode.RoleRun readRole(
+            String name, Mapping entry, Optional<Inclusion> inclusion, Task parent, List<Task> handlers) {
+        var from = inclusion.map(Inclusion::files).orElse(Map.of());
+        var files = expansion.files;
+        var directory = files.locateRole(name, parent.findRole(), play);
+        if (parent.roles().size() > MAX_DEPTH / 2) {
+            throw Refusals.create("include-cycle", "the role " + name + " depends on itself", "remove the cycle");
+        }
+        Function<String, List<Path>> parts = part -> {
+            var found = files.listRoleFiles(directory.resolve(part), from.getOrDefault(part, "main"));
+            if (found.isEmpty() && from.containsKey(part)) {
+                throw Refusals.create(
+                        "file-missing", "the role " + name + " has no file " + part + "/" + from.get(part), "");
+            }
+            return found;
+        };
+        var meta = files.readVariables(parts.apply("meta"));
+        boolean repeats = inclusion
+                .map(Inclusion::allowsDuplicates)
+                .orElse(meta.get("allow_duplicates") instanceof Scalar flag && Boolean.TRUE.equals(flag.toJavaValue()));
+        var parameters = Task.filter(entry, key -> !Task.KEYWORDS.contains(key) && !key.equals("role"));
+        List<Object> identity = List.of(
+                directory,
+                inclusion.isPresent(),
+                from,
+                parameters.toJavaValue(),
+                Task.asMapping(Task.find(entry, "vars").orElse(Task.filter(entry, _ -> false)), "vars")
+                        .toJavaValue(),
+                listValues(entry, "when"),
+                listValues(entry, "tags"));
+        var dependencies = new ArrayList<Role>();
+        var roleName = name.replaceAll(".*/(?=[^/])|/+$", "");
+        var collection = parent.findRole().flatMap(Role::findCollection);
+        if (collection.isPresent()
+                && name.matches("\\w+")
+                && directory.toString().contains("/ansible_collections/")) {
+            roleName = collection.get() + "." + name;
+        }
+        var role = new Role(
+                roleName,
+                directory,
+                files.readVariables(parts.apply("defaults")),
+                files.readVariables(parts.apply("vars")),
+                Task.readVariables(Optional.of(parameters)),
+                Task.readVariables(Task.find(entry, "vars")),
+                dependencies,
+                identity,
+                repeats);
+        var inside = parent.withRole(role);
+        var required = readRoles(
+                Optional.ofNullable((YamlValue) meta.get("dependencies")).filter(Sequence.class::isInstance),
+                inside,
+                handlers);
+        required.forEach(each -> dependencies.add(each.role()));
+        // A handler inherits the variables and the condition of its role.
+        parts.apply("handlers")
+                .forEach(file -> addHandlers(readTasks(Optional.of(files.read(file)), inside), handlers));
+        var tasks = new ArrayList<PlayNode>();
+        if (inclusion.map(Inclusion::validates).orElse(true)) {
+            meta.putAll(files.readVariables(files.listRoleFiles(directory.resolve("meta"), "argument_specs")));
+            ArgumentSpecs.createTask(meta, from.getOrDefault("tasks", "main"))
+                    .ifPresent(keys -> tasks.add(new PlayNode.Single(inside.createChild(keys))));
+        }
+        parts.apply("tasks").forEach(file -> tasks.addAll(readTasks(Optional.of(files.read(file)), inside)));
+        return new PlayNode.RoleRun(role, List.copyOf(required), tasks);
+    }
+
+    private static List<String> listValues(Mapping entry, String key) {
+        return Task.listItems(Task.find(entry, key)).stream()
+                .map(item -> String.valueOf(item.toJavaValue()))
+                .toList();
+    }
+
+    static void addHandlers(List<PlayNode> nodes, List<Task> handlers) {
+        for (var node : nodes) {
+            switch (node) {
+                case PlayNode.Single(var task) -> handlers.add(task);
+                case PlayNode.Block block -> addHandlers(block.tasks(), handlers);
+                case PlayNode.RoleRun _ -> throw Refusals.create("wrong-value", "a handler cannot import a role", "");
+            }
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.RenderedTemplate;
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepOutputDeclaration;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.StepType;
+import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.Values;
+import dev.runbook.engine.language.bind.ParameterSchema;
+import dev.runbook.engine.language.bind.ParameterSchemaFactory;
+import dev.runbook.engine.language.bind.StepParameterBinder;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** The modules for which the step types of plugins stand. */
+record StepModules(TaskScope scope, ModuleArguments arguments) {
+    Optional<Outcome> find(String module) {
+        return scope.expansion.catalog.types().stream()
+                .filter(type -> type.ansibleModules().containsKey(module))
+                .findFirst()
+                .map(type -> bind(type, module));
+    }
+
+    private <P extends Record> Outcome bind(StepType<P> type, String module) {
+        Objects.requireNonNull(type.ansibleModules().get(module)).accept(arguments);
+        adaptPaths();
+        var values = new HashMap<String, Object>();
+        var fields = ParameterSchemaFactory.ofRecord(type.parameters()).fields();
+        boolean isRemote = ModuleArguments.parseBoolean(arguments.values().getOrDefault("remote_src", false))
+                .orElse(false);
+        for (var field : fields) {
+            var value = arguments.take(field.name());
+            if (value.isEmpty() && field.isRequired()) {
+                throw new IllegalArgumentException("`" + field.name() + "` is required");
+            }
+            value.ifPresent(given -> values.put(
+                    field.name(),
+                    field.relativeToRunbook().isPresent() && !isRemote
+                            ? readFile(field, Values.toText(given))
+                            : coerce(given, field.shape())));
+            if (field.name().equals("environment")) {
+                values.put(field.name(), TaskEvaluator.readEnvironment(scope));
+            }
+        }
+        TaskScope.requireNoneLeft(arguments);
+        var problems = new ArrayList<Problem>();
+        var parameters = type.parameters()
+                .cast(new StepParameterBinder(scope.expansion.files.environment, problems::add)
+                        .convertParameters(type, values, scope.task.own().position())
+                        .orElseThrow(() -> JinjaException.of(JinjaException.Kind.INVALID, problems.getFirst())));
+        var otherUser = new TaskUser(scope).findOtherUser();
+        if (type.outputs().stream().anyMatch(StepOutputDeclaration::atRunTime)) {
+            if (otherUser.isPresent()
+                    && !TaskEvaluator.readEnvironment(scope).keySet().stream()
+                            .allMatch(name -> name.matches("(?i)\\w+_proxy"))) {
+                throw Refusals.unsupported(
+                        "`environment` on a request of " + otherUser.get() + " in a run that has root's privileges",
+                        "remove the variables that do not select a proxy, or run curl with `command`");
+            }
+            return toRequest(type, parameters);
+        }
+        if (otherUser.isPresent()
+                && type.declarePreAndPostconditions(new RawStepParameter.AbsentValue())
+                                .nature()
+                        == StepConditions.StepCategory.CHANGES) {
+            throw Refusals.unsupported(
+                    "running " + module + " as " + otherUser.get() + " in a run that has root's privileges",
+                    "set `become: true` without `become_user` on the task, and set the `owner` and `group` of a file");
+        }
+
+        return new Outcome.Change(type, parameters, arguments.flags());
+    }
+
+    /** Does what Ansible's file modules do with facts of the host: expands a tilde, and ignores labels without SELinux. */
+    private void adaptPaths() {
+        var host = scope.expansion.getState(new TaskUser(scope).findHost());
+        var labels = List.of("seuser", "serole", "setype", "selevel");
+        if (!Collections.disjoint(arguments.values().keySet(), labels)
+                && Map.of("status", "disabled")
+                        .equals(scope.expansion.getFacts(host, scope.play).get("selinux"))) {
+            arguments.values().keySet().removeAll(labels);
+        }
+        for (var name : List.of("path", "dest")) {
+            if (arguments.values().get(name) instanceof String path
+                    && path.startsWith("~/")
+                    && !scope.task.getModule().equals("fetch")
+                    && new TaskUser(scope).findOtherUser().isEmpty()
+                    && scope.expansion.getFacts(host, scope.play).get("env") instanceof Map<?, ?> environment) {
+                arguments.put(name, environment.get("HOME") + path.substring(1));
+            }
+        }
+    }
+
+    /** A step whose result can be read consists of one HTTP request, which needs no facts. */
+    private <P extends Record> Outcome toRequest(StepType<P> type, P parameters) {
+        var context = new StepContext(
+                scope.state.name(),
+                0,
+                List.of(scope.state.name()),
+                new Facts(new LinkedHashMap<>(), Map.of()),
+                Map.of(),
+                scope.expansion.run,
+                _ -> Optional.empty(),
+                Set.of(),
+                Set.of(),
+                TaskEvaluator.findTimeout(scope));
+        var action = (RunCommandAction) ((StepPlan.PlannedActions) type.plan(parameters, context))
+                .actions()
+                .getFirst();
+        var result = Outcome.Command.RESULT;
+        var fields = Map.of(
+                "status",
+                "(%1$s.code if %1$s.code >= 100 else -1)".formatted(result),
+                "content",
+                result + ".stdout",
+                "json",
+                "(%1$s.stdout | from_json if (%1$s.stdout | trim)[:1] in ['{', '['] else undef())".formatted(result),
+                "failed",
+                "(" + result + ".code not in " + action.options().orElseThrow().okCodes() + ")");
+        var preview = action.isObservation() ? Outcome.Preview.declaredBy(scope) : Outcome.Preview.NEVER;
+        return new Outcome.Command(action, preview, false, fields, Map.of(), Optional.empty());
+    }
+
+    private Object readFile(ParameterSchema.ParameterField field, String name) {
+        var files = scope.expansion.files;
+        var path = files.locate(field.isTemplateFile() ? "templates" : "files", name, scope.task, scope.play);
+        if (!field.isTemplateFile()) {
+            files.requireUnencrypted(path);
+            return path + (name.endsWith("/") ? "/" : "");
+        }
+        var variables = scope.with(Map.of("template_path", name, "template_fullpath", path.toString()));
+        return new RenderedTemplate(
+                String.valueOf(path.getFileName()),
+                TaskScope.requireNoPartialResult(files.readTemplate(path).render(variables::lookUp)));
+    }
+
+    /** Converts a value as Ansible's argument validation does. */
+    private static Object coerce(Object value, ParameterSchema shape) {
+        return switch (shape) {
+            case ParameterSchema.OptionalSchema(var inner) -> coerce(value, inner);
+            case ParameterSchema.BooleanSchema _ ->
+                ModuleArguments.parseBoolean(value).map(Object.class::cast).orElse(value);
+            case ParameterSchema.IntegerSchema _
+            when value.toString().matches("-?\\d{1,18}") -> Long.valueOf(value.toString());
+            case ParameterSchema.StringSchema _ when value instanceof Boolean -> Values.toText(value);
+            case ParameterSchema.ListSchema(var item, var _) ->
+                (value instanceof List<?> items ? items : CommandModules.splitList(value))
+                        .stream().map(each -> coerce(each, item)).toList();
+            case ParameterSchema _ -> value;
+        };
+    }
+}

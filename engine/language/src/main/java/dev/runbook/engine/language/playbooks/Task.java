@@ -1,0 +1,156 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
+import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
+import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A task, a block or a role at its place in a play.
+ *
+ * @param own the keys as written
+ * @param parents the keys of the play, roles, blocks and imports around it, outermost first
+ * @param roles the chain of roles that leads to it, outermost first
+ * @param parameters the variables of the dynamic includes around it, as YAML or as evaluated values
+ */
+record Task(Mapping own, List<Mapping> parents, List<Role> roles, Map<String, Object> parameters) {
+    /** The keys of a task that are not a module, from Ansible's list of playbook keywords. */
+    static final Set<String> KEYWORDS = Set.of("""
+            name when tags notify listen register vars args loop loop_control changed_when failed_when ignore_errors \
+            until retries delay timeout become become_user become_method become_flags become_exe environment \
+            delegate_to delegate_facts run_once no_log check_mode diff throttle any_errors_fatal ignore_unreachable \
+            collections debugger async poll connection remote_user port module_defaults""".split(" ", -1));
+
+    static Task ofPlay(Mapping play) {
+        return new Task(without(play, "vars"), List.of(), List.of(), Map.of());
+    }
+
+    static Optional<YamlValue> find(Mapping owner, String key) {
+        return owner.findMappingEntry(key)
+                .map(MappingEntry::value)
+                .filter(value -> !(value instanceof Scalar scalar && scalar.isNull()));
+    }
+
+    /** Returns the items of a list, or any other value as the only item. */
+    static List<YamlValue> listItems(Optional<YamlValue> value) {
+        return value.map(found -> found instanceof Sequence list ? list.items() : List.of(found))
+                .orElse(List.of());
+    }
+
+    static Mapping asMapping(YamlValue value, String noun) {
+        return switch (value) {
+            case Mapping mapping -> mapping;
+            case Scalar scalar when scalar.isNull() -> new Mapping(value.position(), List.of());
+            case Scalar _, Sequence _ -> throw Refusals.invalid(value, noun + " must be a mapping");
+        };
+    }
+
+    /** Returns the entries under a key such as {@code vars}. */
+    static Map<String, Object> readVariables(Optional<YamlValue> value) {
+        var variables = new LinkedHashMap<String, Object>();
+        value.ifPresent(found -> asMapping(found, "a list of variables")
+                .entries()
+                .forEach(entry -> variables.put(entry.name(), entry.value())));
+        return variables;
+    }
+
+    static Mapping without(Mapping mapping, String key) {
+        return filter(mapping, name -> !name.equals(key));
+    }
+
+    static Mapping filter(Mapping mapping, Predicate<String> keeps) {
+        return new Mapping(
+                mapping.position(),
+                mapping.entries().stream()
+                        .filter(entry -> keeps.test(entry.name()))
+                        .toList());
+    }
+
+    Optional<YamlValue> find(String key) {
+        return find(own, key);
+    }
+
+    /** Returns the values of a keyword from the play down to this task. */
+    List<YamlValue> listInherited(String key) {
+        return Stream.concat(parents.stream(), Stream.of(own))
+                .flatMap(keys -> find(keys, key).stream())
+                .toList();
+    }
+
+    Optional<YamlValue> findInherited(String key) {
+        return listInherited(key).stream().reduce((_, inner) -> inner);
+    }
+
+    Task createChild(Mapping child) {
+        return new Task(child, Stream.concat(parents.stream(), Stream.of(own)).toList(), roles, parameters);
+    }
+
+    Task withKeys(Mapping keys) {
+        return new Task(keys, parents, roles, parameters);
+    }
+
+    Task withRole(Role role) {
+        return new Task(
+                own, parents, Stream.concat(roles.stream(), Stream.of(role)).toList(), parameters);
+    }
+
+    Task withParameters(Map<String, Object> added) {
+        var all = new HashMap<>(parameters);
+        all.putAll(added);
+        return new Task(own, parents, roles, all);
+    }
+
+    Optional<Role> findRole() {
+        return roles.stream().reduce((_, inner) -> inner);
+    }
+
+    /** Returns the entry that names the module. */
+    MappingEntry getCall() {
+        var calls = own.entries().stream()
+                .filter(entry ->
+                        !KEYWORDS.contains(entry.name()) && !entry.name().startsWith("with_"))
+                .toList();
+        if (calls.size() != 1) {
+            throw Refusals.create(
+                            "multiple-step-types",
+                            "a task must name exactly one module, but this one has "
+                                    + calls.stream().map(MappingEntry::name).toList(),
+                            "check the indentation and the spelling of the keywords")
+                    .at(own.position());
+        }
+        return calls.getFirst();
+    }
+
+    /** Returns the module without its collection, if that is one of those into which Ansible's own modules have moved. */
+    String getModule() {
+        return getCall().name().replaceFirst("^(ansible\\.(builtin|legacy|posix)|community\\.general)\\.", "");
+    }
+
+    /** Returns whether the task includes the given kind of content, a pattern such as {@code role}. */
+    boolean includes(String kinds) {
+        return own.keys().stream()
+                .anyMatch(
+                        key -> key.contains("include_") && key.matches("(ansible\\.\\w+\\.)?include_(" + kinds + ")"));
+    }
+
+    /** Returns the name as written, with that of its role. */
+    String describe() {
+        return findRole().map(role -> role.name() + " : ").orElse("")
+                + (find("name").orElse(null) instanceof Scalar name
+                        ? name.text().strip()
+                        : own.keys().stream()
+                                .filter(key -> !KEYWORDS.contains(key))
+                                .findFirst()
+                                .orElse("task")
+                                .replaceFirst(".*\\.", ""));
+    }
+}

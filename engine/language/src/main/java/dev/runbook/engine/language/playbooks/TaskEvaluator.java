@@ -1,0 +1,352 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.action.CommandOptions;
+import dev.runbook.api.model.RunTimeText;
+import dev.runbook.api.model.SecretText;
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.formats.text.SpellingSuggester;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
+import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
+import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.JinjaTemplate;
+import dev.runbook.engine.jinja.JinjaValue;
+import dev.runbook.engine.jinja.Values;
+import dev.runbook.engine.language.Concealment;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Works out what a task does for one item on one host. It changes no state, so that {@link Branches} can repeat it. */
+record TaskEvaluator(TaskScope scope) {
+    /** The keywords whose effect a run cannot reproduce, with the values that have no effect. */
+    private static final Map<String, String> REFUSED_KEYWORDS = Map.of(
+            "async", "0",
+            "check_mode", "(?i)false|no|0",
+            "delegate_facts", "(?i)false|no|0",
+            "become_exe", "",
+            "become_flags", "",
+            "remote_user", "",
+            "port", "",
+            "connection", "");
+
+    /** The modules for which no step type stands. */
+    private static final List<String> OWN_MODULES = List.of("""
+            set_fact assert debug fail include_tasks include_role include_vars import_tasks import_role meta setup \
+            command shell raw stat slurp find package_facts service_facts getent""".split(" ", -1));
+
+    static final Pattern CONNECTION_VARIABLE = Pattern.compile("ansible_(connection|shell_(type|executable)"
+            + "|(ssh_)?(host|port|user|pass(word)?|private_key\\w*|host_key_checking)|ssh_(\\w*args|executable)"
+            + "|(become|sudo)_(method|exe|flags|pass(word)?)|sudo_user)");
+
+    /**
+     * The outcome of a task, with the keywords that apply to it.
+     *
+     * @param notifications the names and topics of handlers
+     */
+    record Evaluation(
+            Outcome outcome,
+            Optional<InventoryHost> delegate,
+            boolean ignoresErrors,
+            List<String> notifications,
+            Optional<Duration> timeout) {}
+
+    Evaluation evaluate() {
+        var task = scope.task;
+        if (!scope.holds(task.listInherited("when"))) {
+            return new Evaluation(new Outcome.Skipped(), Optional.empty(), false, List.of(), Optional.empty());
+        }
+        try {
+            checkKeywords();
+            var outcome = evaluateModule(task.getModule());
+            if (outcome instanceof Outcome.Change || outcome instanceof Outcome.Command) {
+                checkThrottle();
+            }
+            return new Evaluation(
+                    outcome,
+                    findDelegate(scope),
+                    scope.findFlag("ignore_errors").orElse(false),
+                    scope.findKeyword("notify").stream()
+                            .flatMap(value -> (value instanceof List<?> names ? names : List.of(value)).stream())
+                            .map(Values::toText)
+                            .toList(),
+                    findTimeout(scope));
+        } catch (IllegalArgumentException e) {
+            throw Refusals.create("invalid-value", String.valueOf(e.getMessage()), "")
+                    .at(task.getCall().key().position());
+        } catch (JinjaException e) {
+            throw e.at(task.getCall().key().position());
+        }
+    }
+
+    private void checkKeywords() {
+        var user = new TaskUser(scope);
+        for (var name : scope.listOwnSettings()) {
+            var current = switch (name) {
+                case "ansible_connection" -> Optional.of(user.isLocal() ? "local" : "ssh");
+                case "ansible_become_method" -> Optional.of("sudo");
+                default -> user.findHost().variableText(name);
+            };
+            if (name.contains("pass")) {
+                current = Optional.empty();
+            }
+            if (CONNECTION_VARIABLE.matcher(name).matches()
+                    && current.filter(text -> text.equals(Values.toText(scope.lookUp(name))))
+                            .isEmpty()) {
+                throw Refusals.unsupported(
+                        "setting " + name + " in a playbook or a role", "move the variable to the inventory");
+            }
+        }
+        REFUSED_KEYWORDS.forEach((keyword, harmless) -> scope.findKeyword(keyword)
+                .map(Values::toText)
+                .filter(value -> !value.matches(harmless)
+                        && !(keyword.equals("connection") && value.matches(user.isLocal() ? "local" : "ssh|smart"))
+                        && !(keyword.equals("remote_user") && isLoginUser(value)))
+                .ifPresent(value -> {
+                    throw Refusals.unsupported(
+                                    "`" + keyword + ": " + value + "`",
+                                    "remove the keyword. Set the connection, its user and its port in the inventory")
+                            .at(scope.task.findInherited(keyword).orElseThrow().position());
+                }));
+    }
+
+    /** A step runs on all hosts of a batch at once. Work on the controller's cache is done one task at a time. */
+    private void checkThrottle() {
+        int limit = findNumber(scope, "throttle").orElse(0);
+        if (limit > 0 && limit < scope.play.batch.size()) {
+            throw Refusals.unsupported("`throttle: " + limit + "`", "set `serial` on the play instead")
+                    .at(scope.task.findInherited("throttle").orElseThrow().position());
+        }
+    }
+
+    private boolean isLoginUser(String name) {
+        var host = scope.state.host;
+        return host.vars().containsKey("ansible_user")
+                || scope.expansion.getUsers(host).getLast().equals(name);
+    }
+
+    private Outcome evaluateModule(String module) {
+        switch (module) {
+            case "set_fact" -> {
+                return setFacts();
+            }
+            case "assert" -> {
+                return checkAssertion();
+            }
+            case ArgumentSpecs.MODULE -> {
+                return new ArgumentSpecs(scope).check();
+            }
+            case "debug", "fail" -> {
+                return createMessage(module.equals("fail"));
+            }
+            default -> {}
+        }
+        var arguments = scope.evaluateArguments();
+        var outcome = switch (module) {
+            case "include_tasks", "include_role" -> new Outcome.Include(Map.copyOf(arguments.values()));
+            case "include_vars" -> includeVariables(arguments);
+            case "meta" -> new Outcome.Meta(arguments.takeText(FreeForm.TEXT));
+            case "setup", "gather_facts" -> {
+                arguments.ignore("gather_subset", "gather_timeout", "filter");
+                if (scope.state.hasFacts && scope.state.hasPendingCommand) {
+                    throw Refusals.unsupported(
+                            "gathering the facts again after a command",
+                            "facts are gathered once, before the run. Split the playbook into two runs at this task");
+                }
+                yield new Outcome.Meta("setup");
+            }
+            case "ping", "wait_for_connection" -> new Outcome.Passed();
+            default ->
+                new ControllerCache(scope, arguments)
+                        .find(module)
+                        .or(() -> new CommandModules(scope, arguments).find(module))
+                        .or(() -> new StepModules(scope, arguments).find(module))
+                        .orElseThrow(() -> refuseModule(module));
+        };
+        if (!(outcome instanceof Outcome.Include || outcome instanceof Outcome.Passed)) {
+            TaskScope.requireNoneLeft(arguments);
+        }
+        return outcome;
+    }
+
+    private JinjaException refuseModule(String module) {
+        var known = new ArrayList<>(OWN_MODULES);
+        scope.expansion
+                .catalog
+                .types()
+                .forEach(type -> known.addAll(type.ansibleModules().keySet()));
+        return Refusals.unsupported(
+                "the module " + module,
+                SpellingSuggester.findMostSimilarName(module, known)
+                                .map(name -> "did you mean " + name + "? If not, ")
+                                .orElse("")
+                        + "use a module from docs/reference/playbooks.md, or a `command` task, which a rollback does not undo");
+    }
+
+    private Outcome setFacts() {
+        var values = new LinkedHashMap<String, Object>();
+        scope.readArguments().forEach((key, argument) -> {
+            var name = scope.evaluateText(
+                    FreeForm.createScalar(scope.task.getCall().key(), key));
+            if (!name.matches("[A-Za-z_]\\w*")
+                    || name.equals(FreeForm.TEXT)
+                    || CONNECTION_VARIABLE.matcher(name).matches()) {
+                throw Refusals.unsupported(
+                        "setting \"" + name + "\"", "use NAME: VALUE. Set connection variables in the inventory");
+            }
+            scope.evaluateArgument(argument).ifPresent(value -> values.put(name, value));
+        });
+        values.remove("cacheable");
+        return new Outcome.Variables(values, false);
+    }
+
+    private Outcome includeVariables(ModuleArguments arguments) {
+        var files = scope.expansion.files;
+        var name =
+                arguments.alias("file", FreeForm.TEXT, "dir").takeText("file").strip();
+        var path = files.locate("vars", name, scope.task, scope.play);
+        var values = files.readVariables(PlaybookFiles.listVariableFiles(path));
+        var key = scope.task.getCall().key();
+        var entries = values.entrySet().stream()
+                .map(entry -> new MappingEntry(key.withText(entry.getKey()), (YamlValue) entry.getValue()))
+                .toList();
+        return new Outcome.Variables(
+                arguments
+                        .take("name")
+                        .<Map<String, Object>>map(into -> Map.of(into.toString(), new Mapping(key.position(), entries)))
+                        .orElse(values),
+                true);
+    }
+
+    private Outcome checkAssertion() {
+        var arguments = scope.readArguments();
+        if (!(arguments.get("that") instanceof YamlValue conditions)) {
+            throw new IllegalArgumentException("`that` is required");
+        }
+        for (var condition : Task.listItems(Optional.of(conditions))) {
+            if (!scope.holds(List.of(condition))) {
+                var message = Optional.ofNullable(arguments.getOrDefault("fail_msg", arguments.get("msg")))
+                        .flatMap(scope::evaluateArgument)
+                        .orElse("`" + String.valueOf(condition.toJavaValue()).strip() + "` is false");
+                return new Outcome.Failure(scope.expansion.branches.toMessage(
+                        scope.findFlag("no_log").orElse(false) ? Concealment.HIDDEN_FAILURE : message));
+            }
+        }
+        return new Outcome.Passed();
+    }
+
+    private Outcome createMessage(boolean fails) {
+        var arguments = scope.readArguments();
+        Function<String, Optional<Object>> find =
+                name -> Optional.ofNullable(arguments.get(name)).flatMap(scope::evaluateArgument);
+        if (!fails
+                && (scope.findFlag("no_log").orElse(false)
+                        || !find.apply("verbosity").orElse(0L).toString().equals("0"))) {
+            return new Outcome.Passed();
+        }
+        if (scope.findFlag("no_log").orElse(false)) {
+            return new Outcome.Failure(RunTimeText.of(Concealment.HIDDEN_FAILURE));
+        }
+        var message = find.apply("var")
+                .map(name -> {
+                    // A computed name may come from a host, and must not become an expression.
+                    if (!(arguments.get("var") instanceof Scalar literal && !literal.isTemplate())
+                            && !name.toString().matches("\\w+(\\.\\w+|\\[\\d+])*")) {
+                        throw Refusals.unsupported("a computed expression in `var`", "use `msg`");
+                    }
+                    var expression =
+                            scope.task.getCall().key().withText("(" + name + ") | default('VARIABLE IS NOT DEFINED!')");
+                    return JinjaTemplate.parseExpression(expression).evaluate(scope::lookUp);
+                })
+                .or(() -> find.apply("msg"))
+                .orElse(fails ? "Failed as requested from task" : "Hello world!");
+        RunTimeText text;
+        try {
+            text = scope.expansion.branches.toMessage(message);
+        } catch (JinjaException e) {
+            if (e.kind() != JinjaException.Kind.SECRET) {
+                throw e;
+            }
+            text = RunTimeText.of("a value that contains a secret");
+        }
+        return fails ? new Outcome.Failure(text) : new Outcome.Message(text);
+    }
+
+    static Optional<InventoryHost> findDelegate(TaskScope scope) {
+        return scope.findKeyword("delegate_to")
+                .map(Values::toText)
+                .filter(name -> !name.equals(scope.state.name()) && !name.isEmpty())
+                .map(name -> findHostOrLocalhost(scope, name)
+                        .filter(scope.expansion::checkConnection)
+                        .orElseThrow(() -> Refusals.create(
+                                "unknown-host",
+                                "host " + name + " is not in the inventory",
+                                "add the host to the inventory")));
+    }
+
+    private static Optional<InventoryHost> findHostOrLocalhost(TaskScope scope, String name) {
+        var host = scope.expansion.inventory.findHost(name);
+        if (host.isEmpty() && name.equals("127.0.0.1")) {
+            return scope.expansion.inventory.findHost("localhost");
+        }
+        return host;
+    }
+
+    static Optional<Duration> findTimeout(TaskScope scope) {
+        // A module that waits has its own argument for the limit.
+        var argument = Optional.of(scope.task.getModule())
+                .filter(Set.of("wait_for", "reboot")::contains)
+                .map(module -> Optional.ofNullable(
+                                scope.readArguments().get(module.equals("reboot") ? "reboot_timeout" : "timeout"))
+                        .flatMap(scope::evaluateArgument)
+                        .map(Values::toText)
+                        .map(Integer::valueOf)
+                        .orElse(module.equals("reboot") ? 600 : 300));
+        return findNumber(scope, "timeout")
+                .or(() -> argument)
+                .filter(seconds -> seconds > 0)
+                .map(Duration::ofSeconds);
+    }
+
+    static Optional<Integer> findNumber(TaskScope scope, String keyword) {
+        return scope.findKeyword(keyword).map(Values::toText).map(text -> {
+            if (!text.matches("\\d{1,6}(\\.\\d+)?")) {
+                throw Refusals.invalid(scope.task.findInherited(keyword).orElseThrow(), keyword + " must be a number");
+            }
+            return (int) Math.ceil(Double.parseDouble(text));
+        });
+    }
+
+    static Map<String, SecretText> readEnvironment(TaskScope scope) {
+        var environment = new HashMap<String, SecretText>();
+        for (var written : scope.task.listInherited("environment")) {
+            var value = scope.evaluateNow(written).orElse(Map.of());
+            for (var part : value instanceof List<?> list ? list : List.of(value)) {
+                if (!(part instanceof Map<?, ?> variables)) {
+                    throw Refusals.invalid(written, "environment must be a mapping");
+                }
+                variables.forEach((name, text) -> environment.put(
+                        name.toString(),
+                        text instanceof JinjaValue.Secret secret ? secret.text() : SecretText.of(Values.toText(text))));
+            }
+        }
+        CommandOptions.validate(environment, List.of(0));
+        return environment;
+    }
+
+    static boolean isLiterallyFalse(Optional<YamlValue> value) {
+        return Task.listItems(value).stream()
+                .anyMatch(item -> item instanceof Scalar scalar
+                        && (Boolean.FALSE.equals(scalar.toJavaValue())
+                                || scalar.text().matches("[fF]alse")));
+    }
+}

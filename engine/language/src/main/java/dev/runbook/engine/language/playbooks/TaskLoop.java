@@ -1,0 +1,193 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
+import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
+import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
+import dev.runbook.engine.jinja.DeferredValues;
+import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.JinjaValue;
+import dev.runbook.engine.jinja.Values;
+import dev.runbook.engine.language.Concealment;
+import dev.runbook.engine.language.expression.ScalarFormatter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Reads the {@code loop} or {@code with_NAME} of a task. */
+record TaskLoop(TaskScope scope) {
+    private static final int MAX_LABEL_LENGTH = 60;
+
+    static boolean hasLoop(Task task) {
+        return findEntry(task).isPresent();
+    }
+
+    private static Optional<MappingEntry> findEntry(Task task) {
+        return task.own().entries().stream()
+                .filter(entry -> entry.name().equals("loop") || entry.name().startsWith("with_"))
+                .findFirst();
+    }
+
+    private Optional<YamlValue> findControl(String key) {
+        return scope.task.find("loop_control").flatMap(value -> Task.find(Task.asMapping(value, "loop_control"), key));
+    }
+
+    /** Returns the variables of each iteration. */
+    List<Map<String, Object>> listIterations() {
+        var entry = findEntry(scope.task).orElseThrow();
+        List<Object> items;
+        try {
+            items = listItems(entry);
+        } catch (JinjaException e) {
+            // As in Ansible, a task that is skipped anyway may have an undefined list.
+            if (e.kind() == JinjaException.Kind.UNDEFINED && isSkippedWithoutItem()) {
+                return List.of();
+            }
+            throw e.at(entry.key().position());
+        }
+        if (findControl("break_when").isPresent() || findControl("pause").isPresent()) {
+            throw Refusals.unsupported("`break_when` or `pause` in loop_control", "use `when`")
+                    .at(entry.key().position());
+        }
+        var variable = findControl("loop_var").map(scope::evaluateText).orElse("item");
+        var iterations = new ArrayList<Map<String, Object>>();
+        for (int index = 0; index < items.size(); index++) {
+            long number = index;
+            long count = items.size();
+            var locals = new HashMap<>(Map.of(variable, items.get(index), "ansible_loop_var", variable));
+            findControl("index_var").ifPresent(value -> locals.put(scope.evaluateText(value), number));
+            if (findControl("extended")
+                    .flatMap(scope::evaluateNow)
+                    .filter(Values::isTrue)
+                    .isPresent()) {
+                var loop = new HashMap<String, Object>(Map.of(
+                        "index0",
+                        number,
+                        "index",
+                        number + 1,
+                        "first",
+                        index == 0,
+                        "last",
+                        number == count - 1,
+                        "length",
+                        count,
+                        "revindex",
+                        count - number,
+                        "revindex0",
+                        count - number - 1,
+                        "allitems",
+                        items));
+                items.stream().skip(number + 1).findFirst().ifPresent(next -> loop.put("nextitem", next));
+                items.stream().limit(number).reduce((_, last) -> last).ifPresent(last -> loop.put("previtem", last));
+                locals.put("ansible_loop", loop);
+            }
+            iterations.add(locals);
+        }
+        return iterations;
+    }
+
+    private boolean isSkippedWithoutItem() {
+        try {
+            return !scope.holds(scope.task.listInherited("when"));
+        } catch (JinjaException needsItem) {
+            return false;
+        }
+    }
+
+    private List<Object> listItems(MappingEntry entry) {
+        var plugin = entry.name().replaceFirst("^with_", "");
+        var written = entry.value();
+        var value =
+                plugin.equals("first_found") ? evaluateCandidates(written).orElse(List.of()) : scope.evaluate(written);
+        value = value instanceof JinjaValue.Deferred ? DeferredValues.assumeAll(value) : value;
+        if (plugin.equals("loop")) {
+            if (!(value instanceof List<?>)) {
+                throw Refusals.create(
+                        "wrong-type",
+                        "the value of `loop` is not a list",
+                        "use a filter such as `list` or `dict2items`");
+            }
+            return Values.toList(value);
+        }
+        var terms = value instanceof List<?> ? Values.toList(value) : List.of(value);
+        return new Lookups(scope).run(plugin, terms, new ModuleArguments(new HashMap<>(), Set.of()));
+    }
+
+    /** Ansible leaves out the candidates of first_found that use an undefined variable. */
+    private Optional<Object> evaluateCandidates(YamlValue value) {
+        try {
+            return Optional.of(
+                    switch (value) {
+                        case Sequence list ->
+                            list.items().stream()
+                                    .flatMap(item -> evaluateCandidates(item).stream())
+                                    .toList();
+                        case Mapping mapping -> {
+                            var options = new HashMap<String, Object>();
+                            mapping.entries()
+                                    .forEach(entry -> evaluateCandidates(entry.value())
+                                            .ifPresent(found -> options.put(entry.name(), found)));
+                            yield options;
+                        }
+                        case Scalar _ -> DeferredValues.assumeAll(scope.evaluate(value));
+                    });
+        } catch (JinjaException e) {
+            if (e.kind() != JinjaException.Kind.UNDEFINED) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the name of the task for a plan, with the item if that is short and plain. */
+    String describe(Map<String, Object> locals, Concealment concealment) {
+        var task = scope.task;
+        if (!locals.isEmpty()
+                && (concealment == Concealment.ALL_VALUES
+                        || (findControl("label").isEmpty() && mayWriteItem(locals)))) {
+            return task.describe();
+        }
+        var name = task.find("name")
+                .filter(value -> value instanceof Scalar scalar && scalar.isTemplate())
+                .flatMap(this::findPlainText)
+                .map(text -> task.findRole().map(role -> role.name() + " : ").orElse("") + text)
+                .orElseGet(task::describe);
+        var label = locals.isEmpty()
+                ? Optional.<String>empty()
+                : findControl("label")
+                        .map(this::findPlainText)
+                        .orElseGet(() ->
+                                toPlainText(locals.getOrDefault(String.valueOf(locals.get("ansible_loop_var")), "")));
+        return name
+                + label.filter(text -> text.length() <= MAX_LABEL_LENGTH)
+                        .map(text -> " (" + text + ")")
+                        .orElse("");
+    }
+
+    private boolean mayWriteItem(Map<String, Object> locals) {
+        var variable = String.valueOf(locals.get("ansible_loop_var"));
+        // The arguments under `args` are already evaluated, so they no longer show where the item goes.
+        Supplier<Boolean> check = () -> scope.task.getModule().matches("copy|lineinfile|blockinfile|replace")
+                && (scope.task.find("args").isPresent()
+                        || Concealment.mayWriteLoopItem(scope.readArguments(), variable));
+        return scope.expansion.branches.explore(Condition.ALWAYS, check).stream()
+                .anyMatch(branch -> branch.value().orElse(true));
+    }
+
+    private Optional<String> findPlainText(YamlValue value) {
+        var found = scope.expansion.branches.explore(Condition.ALWAYS, () -> scope.evaluate(value));
+        return found.size() == 1 ? found.getFirst().value().flatMap(TaskLoop::toPlainText) : Optional.empty();
+    }
+
+    private static Optional<String> toPlainText(Object value) {
+        return ScalarFormatter.of(value)
+                .map(String::strip)
+                .filter(text -> text.lines().count() == 1);
+    }
+}

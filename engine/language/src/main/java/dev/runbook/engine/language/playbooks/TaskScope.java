@@ -1,0 +1,438 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
+import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import dev.runbook.engine.jinja.DeferredValues;
+import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.JinjaTemplate;
+import dev.runbook.engine.jinja.JinjaValue;
+import dev.runbook.engine.jinja.LazyMap;
+import dev.runbook.engine.jinja.Values;
+import dev.runbook.engine.language.Concealment;
+import dev.runbook.engine.language.expression.ExpressionErrors;
+import dev.runbook.engine.language.inventory.HostVariables;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The variables of one task on one host, in Ansible's order of precedence. Methods throw {@link JinjaException}. An
+ * instance caches values, so it belongs to one branch of an evaluation.
+ */
+final class TaskScope {
+    /** The value of {@code omit}. It is random, so that data from a host cannot remove an argument. */
+    private static final String OMIT = "__omit_" + UUID.randomUUID();
+
+    private static final Pattern PARTIAL_RESULT =
+            Pattern.compile("(?<![^\\s\"'{,])" + LazyMap.UNAVAILABLE_KEYS + "[\"']?[:=]");
+
+    final Expansion expansion;
+    final Play play;
+    final Task task;
+    final HostState state;
+    private final Map<String, Object> locals;
+
+    /** The layers above the inventory, lowest first. */
+    private final List<Map<String, Object>> upper = new ArrayList<>();
+
+    private final List<Map<String, Object>> defaults = new ArrayList<>();
+    private final HostVariables variables;
+
+    /** Creates a scope in which {@code locals}, such as the item of a loop, override everything else. */
+    TaskScope(Expansion expansion, Play play, Task task, HostState state, Map<String, Object> locals) {
+        this.expansion = expansion;
+        this.play = play;
+        this.task = task;
+        this.state = state;
+        this.locals = locals;
+        variables = new HostVariables(expansion.inventory, state.host, this::find);
+        var exported = play.roles.stream()
+                .flatMap(role -> role.listWithDependencies().stream())
+                .toList();
+        var parents = task.roles().subList(0, Math.max(0, task.roles().size() - 1));
+        var own = task.findRole().map(Role::listWithDependencies).orElse(List.of());
+        Stream.of(exported, own, parents, task.findRole().stream().toList())
+                .flatMap(List::stream)
+                .forEach(role -> defaults.add(role.defaults()));
+        upper.addAll(play.keys.entries().isEmpty() ? List.of() : List.of(play.variables, state.playVariables));
+        exported.forEach(role -> upper.add(role.variables()));
+        parents.forEach(role -> upper.addAll(List.of(role.entryVariables(), role.variables())));
+        own.forEach(role -> upper.add(role.variables()));
+        task.findRole().ifPresent(role -> upper.add(role.entryVariables()));
+        task.listInherited("vars").forEach(value -> upper.add(Task.readVariables(Optional.of(value))));
+        upper.addAll(List.of(state.includedVariables, state.variables));
+        task.roles().forEach(role -> upper.add(role.parameters()));
+        upper.add(task.parameters());
+        // The variables of an include have the precedence of parameters, also in its own keywords.
+        if (task.includes("tasks|role")) {
+            upper.add(Task.readVariables(task.find("vars")));
+        }
+        if (task.includes("role")) {
+            task.findRole().ifPresent(role -> upper.add(role.parameters()));
+        }
+        upper.addAll(List.of(expansion.extraVariables, locals));
+    }
+
+    TaskScope with(Map<String, Object> added) {
+        var all = new HashMap<>(locals);
+        all.putAll(added);
+        return new TaskScope(expansion, play, task, state, all);
+    }
+
+    Object lookUp(String name) {
+        return variables.lookUp(name);
+    }
+
+    private Optional<Object> find(String name) {
+        return findSpecial(name)
+                .or(() -> findIn(upper, name))
+                .or(() -> expansion.findRunbookVariable(name, state.host))
+                .or(() -> findFact(name))
+                .or(() -> state.host.vars().containsKey(name)
+                        ? Optional.empty()
+                        : findIn(defaults, name).or(() -> findFallback(name)));
+    }
+
+    private Optional<Object> findIn(List<Map<String, Object>> layers, String name) {
+        for (var layer : layers.reversed()) {
+            var value = choose(Optional.ofNullable(layer.get(name)));
+            if (value.isPresent()) {
+                return value;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Object> choose(Optional<Object> variable) {
+        return switch (variable.orElse(null)) {
+            case HostState.Choice(var condition, var value, var previous) ->
+                choose(expansion.branches.decide(condition) ? Optional.of(value) : previous);
+            case JinjaException refused -> throw refused;
+            case null, default -> variable;
+        };
+    }
+
+    private Optional<Object> findFact(String name) {
+        var fact = name.replaceFirst("^ansible_", "");
+        if (fact.equals(name)) {
+            return choose(Optional.ofNullable(state.moduleFacts.get(name)));
+        }
+        // The inventory's own settings need no facts.
+        return state.hasFacts
+                        && !state.host.vars().containsKey(name)
+                        && findFallback(name).isEmpty()
+                ? findGatheredFact(fact).map(value -> markIncomplete(name, value))
+                : Optional.empty();
+    }
+
+    private Optional<Object> findGatheredFact(String name) {
+        if (state.factUser.isEmpty() || !name.matches("user_id|user_dir|env")) {
+            return Optional.ofNullable(expansion.getFacts(state, play).get(name));
+        }
+        var user = state.factUser.get();
+        var home = expansion.getHome(state.host, user);
+        return Optional.of(name.equals("user_id") ? user : name.equals("user_dir") ? home : Map.of("HOME", home));
+    }
+
+    /** Ansible gathers more facts, so a missing key does not mean that a fact is undefined. */
+    private static Object markIncomplete(String name, Object value) {
+        return value instanceof Map<?, ?> map && !map.isEmpty()
+                ? new LazyMap(map.keySet(), key -> Objects.requireNonNull(map.get(key)), key -> {
+                            throw JinjaException.unsupported("the fact " + name + "." + key);
+                        })
+                        .withIncompleteKeys("the facts in " + name)
+                : value;
+    }
+
+    private Object lookUpFact(Object key) {
+        var name = key.toString();
+        return findFact(name).or(() -> findFact("ansible_" + name)).orElseGet(() -> {
+            if (state.hasFacts && !name.matches("packages|services|getent_\\w+")) {
+                throw JinjaException.unsupported("the fact " + name);
+            }
+            return JinjaValue.Undefined.of("fact \"" + name + "\"");
+        });
+    }
+
+    private Optional<Object> findSpecial(String name) {
+        var role = task.findRole();
+        var parents = task.roles().reversed().stream().skip(1).toList();
+        Object value = switch (name) {
+            case "omit" -> OMIT;
+            case "ansible_facts" ->
+                new LazyMap(state.hasFacts ? List.of("system") : List.of(), this::lookUpFact, this::lookUpFact)
+                        .withIncompleteKeys("the facts");
+            case "vars" -> view(this);
+            case "hostvars" -> {
+                var names = expansion.inventory.hosts().stream()
+                        .map(InventoryHost::name)
+                        .toList();
+                yield new LazyMap(names, this::viewHost, this::viewHost);
+            }
+            case "ansible_check_mode", "ansible_diff_mode" -> false;
+            case "ansible_verbosity" -> 0L;
+            case "ansible_version" ->
+                Map.of("full", "2.20.3", "string", "2.20.3", "major", 2L, "minor", 20L, "revision", 3L);
+            case "ansible_run_tags" ->
+                expansion.tags.isEmpty() ? List.of("all") : List.copyOf(new TreeSet<>(expansion.tags));
+            case "ansible_skip_tags" -> List.of();
+            case "ansible_play_hosts", "ansible_play_hosts_all" -> play.hosts;
+            case "ansible_play_batch", "play_hosts" -> play.batch;
+            case "ansible_play_name" ->
+                Task.find(play.keys, "name")
+                        .or(() -> Task.find(play.keys, "hosts"))
+                        .orElse(null);
+            case "playbook_dir" -> play.directory.toString();
+            case "role_names", "ansible_play_role_names" ->
+                play.roles.stream().map(Role::name).toList();
+            case "role_path" ->
+                orUndefined(name, role.map(each -> each.directory().toString()));
+            case "role_name" ->
+                orUndefined(
+                        name, role.map(each -> String.valueOf(each.directory().getFileName())));
+            case "ansible_role_name" -> orUndefined(name, role.map(Role::name));
+            case "ansible_collection_name" ->
+                role.flatMap(Role::findCollection).map(Object.class::cast).orElse(JinjaValue.None.NONE);
+            case "ansible_parent_role_names", "ansible_parent_role_paths" ->
+                orUndefined(
+                        name,
+                        Optional.of(parents.stream()
+                                        .map(each -> name.endsWith("names")
+                                                ? each.name()
+                                                : each.directory().toString())
+                                        .toList())
+                                .filter(list -> !list.isEmpty()));
+            default -> null;
+        };
+        return Optional.ofNullable(value);
+    }
+
+    /** Returns the values that apply unless the user has defined the name. */
+    private Optional<Object> findFallback(String name) {
+        return Optional.ofNullable(
+                switch (name) {
+                    case "lookup", "query", "q" -> new Lookups(this).createFunction(!name.equals("lookup"));
+                    case "ansible_managed" -> expansion.files.findSetting(name).orElse("Ansible managed");
+                    case "ansible_connection" -> state.host.isImplicitLocalhost() ? "local" : "ssh";
+                    default -> null;
+                });
+    }
+
+    private static Object orUndefined(String name, Optional<?> value) {
+        return value.map(Object.class::cast).orElseGet(() -> JinjaValue.Undefined.of("variable \"" + name + "\""));
+    }
+
+    private static Object view(TaskScope scope) {
+        Function<Object, Object> values = key -> scope.lookUp(key.toString());
+        return new LazyMap(List.of("inventory_hostname"), values, values).withIncompleteKeys("the variables of a host");
+    }
+
+    /** Returns an entry of {@code hostvars}, which has neither the variables of the play nor those of its roles. */
+    private Object viewHost(Object name) {
+        var empty = new Mapping(play.keys.position(), List.of());
+        return orUndefined(
+                name.toString(), expansion.inventory.findHost(name.toString()).map(host -> {
+                    var outside = new Play(empty, play.directory);
+                    outside.hosts = play.hosts;
+                    return view(
+                            new TaskScope(expansion, outside, Task.ofPlay(empty), expansion.getState(host), Map.of()));
+                }));
+    }
+
+    /** Returns the variables whose names start with {@code ansible_}, and whose values come from the playbook. */
+    Set<String> listOwnSettings() {
+        return Stream.concat(
+                        upper.stream().flatMap(layer -> layer.keySet().stream()),
+                        defaults.stream()
+                                .flatMap(layer -> layer.keySet().stream())
+                                .filter(name -> !state.host.vars().containsKey(name)))
+                .filter(name -> name.startsWith("ansible_"))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    List<String> listVariableNames() {
+        return Stream.concat(
+                        state.host.vars().keySet().stream(),
+                        Stream.concat(defaults.stream(), upper.stream()).flatMap(layer -> layer.keySet().stream()))
+                .distinct()
+                .toList();
+    }
+
+    /** Evaluates a value completely, and removes its parts that are {@code omit}. The result may have deferred parts. */
+    Object evaluate(YamlValue value) {
+        try {
+            return removeOmitted(Values.requireComplete(variables.evaluate(value)));
+        } catch (JinjaException e) {
+            throw e.at(value.position());
+        }
+    }
+
+    private static Object removeOmitted(Object value) {
+        return switch (value) {
+            case List<?> items ->
+                items.stream()
+                        .filter(item -> !OMIT.equals(item))
+                        .map(TaskScope::removeOmitted)
+                        .toList();
+            case Map<?, ?> map -> {
+                var kept = new LinkedHashMap<Object, Object>(map);
+                kept.values().removeIf(OMIT::equals);
+                kept.replaceAll((_, item) -> removeOmitted(item));
+                yield kept;
+            }
+            case String text
+            when !text.equals(OMIT) && text.contains(OMIT) ->
+                throw JinjaException.unsupported("\"omit\" as a part of a string");
+            default -> value;
+        };
+    }
+
+    /** Evaluates a value that the plan needs. Returns empty for {@code omit} and for null. */
+    Optional<Object> evaluateNow(YamlValue value) {
+        return resolveNow(evaluate(value));
+    }
+
+    /** Replaces the deferred parts of a value, which may turn out to be {@code omit}. */
+    private static Optional<Object> resolveNow(Object value) {
+        return Optional.of(removeOmitted(Values.requireComplete(DeferredValues.assumeAll(value))))
+                .filter(result -> !OMIT.equals(result) && result != JinjaValue.None.NONE);
+    }
+
+    String evaluateText(YamlValue value) {
+        return evaluateNow(value).map(Values::toText).orElse("");
+    }
+
+    Optional<Object> findKeyword(String key) {
+        return task.findInherited(key).flatMap(this::evaluateNow);
+    }
+
+    Optional<Boolean> findFlag(String key) {
+        return findKeyword(key)
+                .map(value -> ModuleArguments.parseBoolean(value)
+                        .orElseThrow(() -> Refusals.invalid(
+                                task.findInherited(key).orElseThrow(), key + " must be true or false")));
+    }
+
+    /** Evaluates {@code no_log} and {@code diff}. A value that is invalid or not yet known hides what the keyword can hide. */
+    Concealment findConcealment() {
+        if (mayHaveFlag("no_log", true)) {
+            return Concealment.ALL_VALUES;
+        }
+        return mayHaveFlag("diff", false) ? Concealment.FILE_CONTENT : Concealment.NONE;
+    }
+
+    private boolean mayHaveFlag(String key, boolean value) {
+        return task.findInherited(key).isPresent()
+                && expansion
+                        .branches
+                        .explore(
+                                Condition.ALWAYS,
+                                () -> with(Map.of()).findFlag(key).orElse(!value))
+                        .stream()
+                        .anyMatch(branch -> branch.value().orElse(value) == value);
+    }
+
+    /** Returns whether all conditions hold. Each is a condition or a list of conditions. */
+    boolean holds(List<YamlValue> conditions) {
+        return conditions.stream()
+                .flatMap(value -> Task.listItems(Optional.of(value)).stream())
+                .allMatch(this::holds);
+    }
+
+    private boolean holds(YamlValue condition) {
+        if (!(condition instanceof Scalar scalar)) {
+            throw Refusals.invalid(condition, "a condition must be a string");
+        }
+        if (scalar.isNull()) {
+            return true;
+        }
+        var value = JinjaTemplate.parseCondition(scalar).evaluate(this::lookUp);
+        if (!(value instanceof Boolean || value instanceof JinjaValue.Deferred)) {
+            var problem = ExpressionErrors.createNotBooleanProblem(
+                    scalar.position(), "the condition does not evaluate to true or false");
+            throw JinjaException.of(JinjaException.Kind.INVALID, problem).at(scalar.position());
+        }
+        return Values.isTrue(value);
+    }
+
+    /** Returns the arguments of the task's module as YAML, or as values if a template has supplied all of them. */
+    Map<String, Object> readArguments() {
+        var module = task.getModule();
+        var arguments = new LinkedHashMap<String, Object>();
+        task.listInherited("module_defaults")
+                .forEach(value -> Task.readVariables(Optional.of(value)).forEach((name, values) -> {
+                    if (name.replaceFirst(".*\\.", "").equals(module)) {
+                        // As in Ansible, an inner entry replaces the outer one.
+                        arguments.clear();
+                        arguments.putAll(Task.readVariables(Optional.of((YamlValue) values)));
+                    }
+                }));
+        task.find("args").ifPresent(value -> {
+            if (!(evaluate(value) instanceof Map<?, ?> map)) {
+                throw Refusals.invalid(value, "args must be a mapping");
+            }
+            map.forEach((name, argument) -> arguments.put(name.toString(), argument));
+        });
+        arguments.putAll(FreeForm.parse(
+                task.getCall().value(), Set.of("command", "shell", "raw").contains(module)));
+        return arguments;
+    }
+
+    /** Evaluates one argument, which may stay deferred. Returns empty for {@code omit}. */
+    Optional<Object> evaluateArgument(Object argument) {
+        return Optional.of(argument instanceof YamlValue value ? evaluate(value) : argument)
+                .filter(value -> !OMIT.equals(value));
+    }
+
+    /** Evaluates the arguments of the task's module, except for {@code apply}. Null counts as a missing argument. */
+    ModuleArguments evaluateArguments() {
+        var values = new LinkedHashMap<String, Object>();
+        readArguments().forEach((name, argument) -> {
+            if (!name.equals("apply")) {
+                evaluateArgument(argument).flatMap(TaskScope::resolveNow).ifPresent(value -> values.put(name, value));
+            }
+        });
+        if (!task.getModule().startsWith("include_")) {
+            requireNoPartialResult(values);
+        }
+        return new ModuleArguments(values, new HashSet<>(state.moduleFlags));
+    }
+
+    /** Refuses a value that contains the whole result of a task, if that lacks some of Ansible's fields. */
+    static <T> T requireNoPartialResult(T value) {
+        if (PARTIAL_RESULT.matcher(String.valueOf(value)).find()) {
+            throw Refusals.unsupported("using the whole result of a task", "select the fields that you need");
+        }
+        return value;
+    }
+
+    static void requireNoneLeft(ModuleArguments arguments) {
+        if (!arguments.values().isEmpty()) {
+            throw refuseArguments(arguments.values().keySet());
+        }
+    }
+
+    static JinjaException refuseArguments(Collection<String> names) {
+        return Refusals.unsupported(
+                names.contains(FreeForm.TEXT)
+                        ? "text that is not NAME=VALUE"
+                        : "the argument " + String.join(" and ", names),
+                "remove the argument, or do this work with a command. docs/reference/playbooks.md lists the supported arguments");
+    }
+}

@@ -1,5 +1,0 @@
-/** Hints for authors who write Ansible keywords and modules in a runbook. */
-@NullMarked
-package dev.runbook.language.ansible;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Writes results as JUnit XML for display by CI servers. */
-@NullMarked
-package dev.runbook.reports.junit;
-
-import org.jspecify.annotations.NullMarked;

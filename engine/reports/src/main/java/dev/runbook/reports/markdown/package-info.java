@@ -1,5 +1,0 @@
-/** Renders a plan, its errors and warnings, and its outcome as a Markdown page. */
-@NullMarked
-package dev.runbook.reports.markdown;
-
-import org.jspecify.annotations.NullMarked;

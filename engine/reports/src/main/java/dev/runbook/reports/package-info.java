@@ -1,5 +1,0 @@
-/** Generates human-readable and machine-readable reports. This package only formats data and prints nothing. */
-@NullMarked
-package dev.runbook.reports;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reports errors and warnings in SARIF 2.1.0, the format that code scanning tools read. */
-@NullMarked
-package dev.runbook.reports.sarif;
-
-import org.jspecify.annotations.NullMarked;

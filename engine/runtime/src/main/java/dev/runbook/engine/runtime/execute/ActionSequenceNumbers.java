@@ -1,0 +1,90 @@
+package dev.runbook.engine.runtime.execute;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import java.util.HashMap;
+import java.util.List;
+
+/**
+ * Assigns the sequence numbers that identify actions in the journal on each host. An action keeps its number across
+ * retries unless it must be executed again.
+ */
+public final class ActionSequenceNumbers {
+    /** The maximum number of actions per step, and also of undo actions per step. */
+    private static final long PER_STEP = 1000;
+
+    /**
+     * The first sequence number for undo actions. All other actions have lower numbers, because a plan has at most 1000
+     * steps.
+     */
+    private static final long FIRST_UNDO = 1_000_000;
+
+    private static final long PER_EPOCH = 10_000_000;
+
+    private ActionSequenceNumbers() {}
+
+    /** Returns the maximum number of records that a plan writes to one host's journal, including undo actions. */
+    static int computeMaxRecordsPerNode(RunPlan plan) {
+        var records = new HashMap<String, Integer>();
+        plan.steps()
+                .forEach(step -> step.actions()
+                        .forEach((host, actions) -> records.merge(
+                                host,
+                                actions.size()
+                                        + StepRollbackActions.listAllPossibleUndoActions(actions)
+                                                .size(),
+                                Integer::sum)));
+        // Every host also gets a note before each command that can stop a rollback.
+        int notes = (int)
+                plan.steps().stream().filter(RunPlan.Step::canStopRollback).count();
+        return records.values().stream().mapToInt(Integer::intValue).max().orElse(0) + notes;
+    }
+
+    /**
+     * Returns the sequence number of an action in a step. The numbering skips actions that run only during a rollback.
+     */
+    static long computeActionSequenceNumber(int step, List<Action> actions, int index) {
+        return step * PER_STEP
+                + actions.subList(0, index).stream()
+                        .filter(action -> action.direction().appliesToNormalRun())
+                        .count();
+    }
+
+    /**
+     * Returns a new sequence number for an action that a resumed run executes again, so that the first result is not
+     * reused. This applies to a repeated command and to every action of a retried batch.
+     */
+    static long computeRerunSequenceNumber(long number, long epoch) {
+        return (epoch - 1) * PER_EPOCH + number;
+    }
+
+    /** Returns an action's sequence number without the offset that is added when a resumed run repeats it. */
+    static long toBaseSequenceNumber(long number) {
+        return number % PER_EPOCH;
+    }
+
+    public static boolean isUndo(long number) {
+        return toBaseSequenceNumber(number) >= FIRST_UNDO;
+    }
+
+    /**
+     * Returns the index of the step that contains the action with the given sequence number. Does not apply to undo
+     * actions.
+     */
+    public static int toStepIndex(long number) {
+        return (int) (toBaseSequenceNumber(number) / PER_STEP);
+    }
+
+    public static int toUndoStepIndex(long number) {
+        return (int) ((toBaseSequenceNumber(number) - FIRST_UNDO) / PER_STEP);
+    }
+
+    static long computeUndoSequenceNumber(int step, int number) {
+        return FIRST_UNDO + step * PER_STEP + number;
+    }
+
+    /** Returns the name of the record that an action shares with its undo actions. Both arguments are zero-based. */
+    static String nameRecord(int step, int index) {
+        return (step + 1) + "." + (index + 1);
+    }
+}

@@ -1,0 +1,50 @@
+package dev.runbook.engine.runtime.execute;
+
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.engine.transport.NodeJournal;
+import dev.runbook.engine.transport.NodeJournalEntry;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Determines which actions of a batch a host completed after the connection was lost. A host starts an action only
+ * after the previous action has succeeded, and records the start in its journal. Probes are not recorded.
+ *
+ * @param journal the host's journal, read after all actions of the batch had stopped running
+ * @param epoch the epoch of the runbook process that sent the batch
+ */
+record InterruptedBatchReconciler(NodeJournal journal, long epoch) {
+    /** Returns how many of the actions with the given sequence numbers have completed. */
+    int countCompleted(List<Long> numbers) {
+        int last = numbers.size() - 1;
+        while (last >= 0 && !hasStarted(numbers.get(last))) {
+            last--;
+        }
+        return last >= 0 && isDone(numbers.get(last)) ? last + 1 : Math.max(last, 0);
+    }
+
+    private boolean hasStarted(long number) {
+        return findRecords(number).stream().anyMatch(record -> record.kind() == NodeJournalEntry.EntryType.STARTED);
+    }
+
+    private boolean isDone(long number) {
+        return switch (findRecords(number).getLast().kind()) {
+            case DONE, ALREADY -> true;
+            case STARTED, REFUSED, FAILED, NOTE -> false;
+        };
+    }
+
+    private List<NodeJournalEntry> findRecords(long number) {
+        return journal.records().stream()
+                .filter(record -> record.epoch() == epoch && record.number() == number)
+                .filter(record -> record.kind() != NodeJournalEntry.EntryType.NOTE)
+                .toList();
+    }
+
+    /** Returns the result of a completed action. */
+    ActionResult getResult(long number) {
+        return NodeJournalReconciler.wasActionNoOp(findRecords(number))
+                ? new ActionResult.UnchangedResult(Duration.ZERO)
+                : new ActionResult.SuccessResult(Duration.ZERO);
+    }
+}

@@ -1,0 +1,311 @@
+package dev.runbook.engine.runtime.execute;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
+import dev.runbook.engine.runtime.journal.StepState;
+import dev.runbook.engine.transport.NodeJournal;
+import dev.runbook.engine.transport.NodeJournalEntry;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Uses the journals on the hosts to determine the outcome of actions that have no recorded local result. */
+final class NodeJournalReconciler {
+    private final Map<String, NodeJournal> journals;
+
+    /** Creates a view of the host journals that ignores records from earlier attempts of the run. */
+    NodeJournalReconciler(Map<String, NodeJournal> journals, long attempt) {
+        this.journals = RunProgressJournalEntries.dropEarlierAttempts(journals, attempt);
+    }
+
+    /** Finds a host that rebooted after the run changed it, and that has therefore lost the run's in-memory state. */
+    Optional<StopCause> findRebootedHost(RunState state) {
+        return journals.entrySet().stream()
+                .filter(each -> each.getValue().rebooted())
+                .flatMap(each -> DeferredRestartSelector.listStepsToUndo(state).descendingMap().entrySet().stream()
+                        .filter(step -> StepRollbackActions.of(step.getValue(), each.getKey())
+                                .hasAnythingToUndo())
+                        .map(step -> (StopCause) new StopCause.HostLost(
+                                step.getKey(),
+                                step.getValue().name(),
+                                each.getKey(),
+                                "the host has rebooted, and the run's in-memory state was lost")))
+                .findFirst();
+    }
+
+    /**
+     * Returns the hosts that have executed a step that the state lacks, or that have begun a rollback although the run
+     * is about to go forward. This happens after a takeover that could not reach those hosts.
+     */
+    List<String> findHostsAheadOf(RunState state, boolean isRollback) {
+        var unknownSteps = state.plan().stream()
+                .flatMap(plan -> plan.steps().stream())
+                .filter(step -> !state.steps().containsKey(step.index()))
+                .toList();
+        return journals.entrySet().stream()
+                .filter(each -> (!isRollback && ReconstructedJournal.containsRollbackStart(each.getValue()))
+                        || unknownSteps.stream()
+                                .anyMatch(step -> hasActionToUndo(step, each.getKey(), each.getValue())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns an event for each action with an unknown outcome that the host's journal can resolve. */
+    List<RunEvent> resolveInDoubtActions(RunState state, Instant at) {
+        var events = new ArrayList<RunEvent>();
+        state.stepsAfterLastCheckpoint()
+                .forEach((number, step) -> journals.forEach((host, journal) -> {
+                    if (journal.records().isEmpty() && hasRunChangedHost(state, host)) {
+                        // The host's journal was lost, so a missing record does not prove that the action never ran.
+                        return;
+                    }
+                    for (int index = 0; index < step.actionsOn(host).size(); index++) {
+                        var resolvedStatus = isWronglyAssumedDone(state, number, host, index, journal)
+                                ? Optional.of(ActionStatus.ALREADY_DONE)
+                                : resolveActionStatus(step, host, index, number, journal);
+                        if (resolvedStatus.isPresent()) {
+                            events.add(new RunEvent.InDoubtResolved(
+                                    at, number, host, index, resolvedStatus.get(), "the journal on " + host));
+                        }
+                    }
+                }));
+        return events;
+    }
+
+    /** A takeover assumes that a host that it cannot reach has executed every action of the completed steps. */
+    private static boolean isWronglyAssumedDone(RunState state, int step, String host, int index, NodeJournal journal) {
+        return Objects.requireNonNull(state.steps().get(step)).status(host, index) == ActionStatus.DONE
+                && state.plan()
+                        .map(plan -> plan.steps().get(step))
+                        .filter(planned -> ReconstructedJournal.isAlwaysRecorded(
+                                        planned.actionsOn(host).get(index))
+                                && wasActionNoOp(planned, host, index, journal))
+                        .isPresent();
+    }
+
+    /**
+     * Returns the state of a finished run with the results that a host has recorded. After a takeover, the state may lack the results of an unreachable host, and those from before a retry.
+     */
+    static RunState adoptRecordedResults(RunState state, String host, NodeJournal journal) {
+        var steps = new TreeMap<>(state.steps());
+        steps.replaceAll((number, step) -> {
+            var records = RunProgressJournalEntries.dropEarlierAttemptsOfStep(journal, number);
+            var actions = step.actionsOn(host);
+            var adopted = step;
+            for (int index = 0; index < actions.size(); index++) {
+                if (ReconstructedJournal.isAlwaysRecorded(actions.get(index))) {
+                    var status = findExecutionStatus(
+                            records, ActionSequenceNumbers.computeActionSequenceNumber(number, actions, index));
+                    adopted = adopted.withStatus(host, index, status.orElse(step.status(host, index)));
+                }
+            }
+            return adopted;
+        });
+        return journal.records().isEmpty()
+                ? state
+                : new RunState(
+                        state.phase(),
+                        steps,
+                        state.finished(),
+                        state.plan(),
+                        state.cause(),
+                        state.attempt(),
+                        state.rollbackScope());
+    }
+
+    private static boolean hasRunChangedHost(RunState state, String host) {
+        return state.stepsAfterLastCheckpoint().values().stream().anyMatch(step -> {
+            var actions = step.actionsOn(host);
+            for (int index = 0; index < actions.size(); index++) {
+                if (actions.get(index).changesHostState()
+                        && actions.get(index).direction().appliesToNormalRun()
+                        && step.status(host, index) == ActionStatus.DONE) {
+                    return true;
+                }
+            }
+            return false;
+        });
+    }
+
+    private static Optional<ActionStatus> resolveActionStatus(
+            StepState step, String host, int index, int number, NodeJournal journal) {
+        var actions = step.actionsOn(host);
+        return switch (step.status(host, index)) {
+            case ALREADY_DONE, NOT_STARTED, UNDONE -> Optional.empty();
+            case DONE, FAILED -> detectCompletedUndo(actions, index, number, journal);
+            case IN_DOUBT ->
+                detectCompletedUndo(actions, index, number, journal)
+                        .or(() -> actions.get(index).changesHostState()
+                                        && actions.get(index).direction().appliesToNormalRun()
+                                ? findExecutionStatus(
+                                                journal,
+                                                ActionSequenceNumbers.computeActionSequenceNumber(
+                                                        number, actions, index))
+                                        .filter(status -> !isPossiblyPartialUpload(actions.get(index), status))
+                                        .map(status -> status == ActionStatus.FAILED
+                                                        && step.roles()
+                                                                .contains(StepExecutionRole.CONTINUES_AFTER_FAILURE)
+                                                ? ActionStatus.DONE
+                                                : status)
+                                : Optional.empty());
+        };
+    }
+
+    /** Returns whether a host's journal shows that an action of the step has started and has not been undone. */
+    static boolean hasActionToUndo(RunPlan.Step step, String host, NodeJournal journal) {
+        var actions = step.actionsOn(host);
+        return IntStream.range(0, actions.size())
+                .filter(index -> actions.get(index).hasEffectToUndo()
+                        && !(actions.get(index).rollbackStrategy() instanceof RollbackStrategy.PermanentChange))
+                .filter(index -> findExecutionStatus(
+                                journal,
+                                ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index))
+                        .filter(status -> status == ActionStatus.NOT_STARTED || status == ActionStatus.ALREADY_DONE)
+                        .isEmpty())
+                .anyMatch(index -> detectCompletedUndo(actions, index, step.index(), journal)
+                        .isEmpty());
+    }
+
+    /** Returns whether a host's journal lacks the success of an action that the host always records. */
+    static boolean hasIncompleteAction(RunPlan.Step step, String host, NodeJournal journal) {
+        var actions = step.actionsOn(host);
+        return IntStream.range(0, actions.size())
+                .filter(index -> ReconstructedJournal.isAlwaysRecorded(actions.get(index)))
+                .mapToObj(index -> findExecutionStatus(
+                        journal, ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index)))
+                .anyMatch(found -> found.filter(
+                                status -> status == ActionStatus.DONE || status == ActionStatus.ALREADY_DONE)
+                        .isEmpty());
+    }
+
+    /** Returns whether a host's journal shows that an action has changed the host and has not been undone. */
+    static boolean isInEffect(List<Action> actions, int index, int step, NodeJournal journal) {
+        long number = ActionSequenceNumbers.computeActionSequenceNumber(step, actions, index);
+        return findExecutionStatus(journal, number).equals(Optional.of(ActionStatus.DONE))
+                && detectCompletedUndo(actions, index, step, journal).isEmpty();
+    }
+
+    /** Returns whether a file may have been partially uploaded. A host only records completed uploads. */
+    private static boolean isPossiblyPartialUpload(Action action, ActionStatus status) {
+        return action.hasEffect(Effect.ReceivesFile.class) && status == ActionStatus.NOT_STARTED;
+    }
+
+    /**
+     * Returns UNDONE if the host's journal shows that the action was undone. A host runs undo actions one at a time, so
+     * the start of one undo action implies that all earlier ones have completed, unless they were postponed.
+     */
+    private static Optional<ActionStatus> detectCompletedUndo(
+            List<Action> actions, int index, int step, NodeJournal journal) {
+        var undos = StepRollbackActions.listAllPossibleUndoActions(actions);
+        boolean isInOrder = !journal.hasEntryWithText(UndoPostponement.JOURNAL_NOTE)
+                || !UndoPostponement.STARTS_AND_WAITS.postpones(undos, index);
+        var last = undos.stream()
+                .filter(item -> item.index() == index)
+                .map(item -> ActionSequenceNumbers.computeUndoSequenceNumber(step, item.number()))
+                .reduce((_, next) -> next);
+        return last.filter(number -> (isInOrder && hasRollbackMovedPastAction(journal, step, number))
+                        || hasCompleted(journal, number))
+                .map(_ -> ActionStatus.UNDONE);
+    }
+
+    private static boolean hasRollbackMovedPastAction(NodeJournal journal, int step, long number) {
+        return journal.records().stream()
+                .filter(record -> record.kind() != NodeJournalEntry.EntryType.NOTE
+                        && ActionSequenceNumbers.isUndo(record.number()))
+                .map(record -> ActionSequenceNumbers.toBaseSequenceNumber(record.number()))
+                .anyMatch(startedNumber -> ActionSequenceNumbers.toUndoStepIndex(startedNumber) < step
+                        || (ActionSequenceNumbers.toUndoStepIndex(startedNumber) == step && startedNumber > number));
+    }
+
+    private static boolean hasCompleted(NodeJournal journal, long number) {
+        var actionRecords = findRecords(journal, number);
+        return !actionRecords.isEmpty()
+                && switch (actionRecords.getLast().kind()) {
+                    case DONE, ALREADY -> true;
+                    case STARTED, REFUSED, FAILED, NOTE -> false;
+                };
+    }
+
+    private static Optional<ActionStatus> findExecutionStatus(NodeJournal journal, long number) {
+        var actionRecords = findRecords(journal, number);
+        if (actionRecords.isEmpty()) {
+            return Optional.of(ActionStatus.NOT_STARTED);
+        }
+        return switch (actionRecords.getLast().kind()) {
+            case DONE -> Optional.of(ActionStatus.DONE);
+            case ALREADY -> Optional.of(wasActionNoOp(actionRecords) ? ActionStatus.ALREADY_DONE : ActionStatus.DONE);
+            case REFUSED -> countAttempts(actionRecords) > 1 ? Optional.empty() : Optional.of(ActionStatus.NOT_STARTED);
+            case FAILED -> Optional.of(ActionStatus.FAILED);
+            case STARTED ->
+                deriveStatusFromExitCode(journal, actionRecords.getLast().number());
+            case NOTE ->
+                throw new IllegalStateException(
+                        "internal error: the host's journal contains a note where the status of an action was"
+                                + " expected");
+        };
+    }
+
+    /** Returns the records of an action in a host's journal, including those from before the run was resumed. */
+    static List<NodeJournalEntry> findRecords(NodeJournal journal, long number) {
+        return journal.records().stream()
+                .filter(record -> record.kind() != NodeJournalEntry.EntryType.NOTE)
+                .filter(record -> ActionSequenceNumbers.toBaseSequenceNumber(record.number()) == number)
+                .toList();
+    }
+
+    /**
+     * Returns whether an action's first attempt found nothing to change. Later attempts do not count, because they may
+     * see the change that the first attempt made.
+     */
+    static boolean wasActionNoOp(List<NodeJournalEntry> actionRecords) {
+        return !actionRecords.isEmpty()
+                && actionRecords.getLast().kind() == NodeJournalEntry.EntryType.ALREADY
+                && countAttempts(actionRecords) == 1;
+    }
+
+    /** Returns whether an action found nothing to change or was skipped. A skipped action leaves no record. */
+    static boolean wasActionNoOp(RunPlan.Step step, String host, int index, NodeJournal journal) {
+        var records = findRecords(
+                journal, ActionSequenceNumbers.computeActionSequenceNumber(step.index(), step.actionsOn(host), index));
+        return wasActionNoOp(records)
+                || (records.isEmpty() && !step.triggersOn(host).isEmpty());
+    }
+
+    private static long countAttempts(List<NodeJournalEntry> actionRecords) {
+        return actionRecords.stream()
+                .filter(record -> record.kind() == NodeJournalEntry.EntryType.STARTED)
+                .count();
+    }
+
+    /**
+     * Derives an action's status from the exit status of its command. The command records the exit status itself,
+     * because it can outlive the shell session.
+     */
+    private static Optional<ActionStatus> deriveStatusFromExitCode(NodeJournal journal, long number) {
+        return Optional.ofNullable(journal.exitStatuses().get(number))
+                .map(status -> status == 0 ? ActionStatus.DONE : ActionStatus.FAILED);
+    }
+
+    /** Returns the sequence number of the action's command if that command is still running on the host. */
+    Optional<Long> findRunningCommand(String host, long number, Action action) {
+        var journal = journals.get(host);
+        return journal == null
+                        || !action.hasEffect(Effect.RunsCommand.class)
+                        || journal.running().isEmpty()
+                ? Optional.empty()
+                : Optional.of(journal.running().getAsLong())
+                        .filter(live -> ActionSequenceNumbers.toBaseSequenceNumber(live) == number);
+    }
+}

@@ -1,0 +1,550 @@
+package dev.runbook.engine.runtime.execute;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.ConfirmationPrompt;
+import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
+import dev.runbook.engine.runtime.journal.StepState;
+import dev.runbook.engine.transport.LockLostException;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeJournal;
+import dev.runbook.engine.transport.NodeLockRequest;
+import dev.runbook.engine.transport.NodeSet;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Executes the steps of a plan in order, continuing each step from its status in the journal. */
+final class PlanStepExecutor {
+    /** The interval at which to check for an interrupt while waiting for the user's confirmation. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration DIAGNOSIS_TIMEOUT = Duration.ofSeconds(10);
+
+    private final NodeSet fleet;
+    private final RunEventRecorder log;
+    private final Clock clock;
+    private final RunCancellationSignal interrupt;
+    private final NodeLockRequest claim;
+    private final NodeJournalReconciler nodeJournals;
+    private final StepRunner runner;
+    private final ConfirmationPrompter operator;
+    private final EditedFileGuard files;
+    private final Map<String, RunOutcome.UnresolvedAction> unclaimedHosts;
+    private final Set<String> droppedHosts;
+    private final List<RunOutcome.UnresolvedAction> unresolvedActions = new ArrayList<>();
+    private Optional<StopCause> firstFailure = Optional.empty();
+
+    PlanStepExecutor(
+            NodeSet fleet,
+            RunEventRecorder log,
+            Clock clock,
+            RunCancellationSignal interrupt,
+            NodeLockRequest claim,
+            NodeJournalReconciler nodeJournals,
+            ConfirmationPrompter operator,
+            EditedFileGuard files,
+            Map<String, RunOutcome.UnresolvedAction> unclaimedHosts) {
+        this.files = files;
+        this.operator = operator;
+        this.unclaimedHosts = new LinkedHashMap<>(unclaimedHosts);
+        this.droppedHosts = new LinkedHashSet<>(unclaimedHosts.keySet());
+        this.fleet = fleet;
+        this.log = log;
+        this.clock = clock;
+        this.interrupt = interrupt;
+        this.claim = claim;
+        this.nodeJournals = nodeJournals;
+        this.runner = new StepRunner(fleet, log, clock, interrupt, claim.run(), claim.epoch());
+    }
+
+    /**
+     * The result of executing the steps of a plan, which is either the run's final outcome or a request to roll back.
+     */
+    sealed interface ExecutionResult {
+        record FinishedResult(RunOutcome outcome) implements ExecutionResult {}
+
+        record RollbackRequiredResult(StopCause cause) implements ExecutionResult {}
+    }
+
+    ExecutionResult run(RunPlan plan) {
+        files.recordInitialVersions(listActiveHosts());
+        var stepsToRepeat = StaleCheckFinder.findStaleSteps(plan, log.state());
+        for (int at = 0; at < plan.steps().size(); ) {
+            var steps = findNextStepGroup(plan, at);
+            at += steps.size();
+            var step = steps.getFirst();
+            if (log.state().finished().contains(step.index()) && !stepsToRepeat.contains(step)) {
+                continue;
+            }
+            var earlyResult = runStepGroup(plan, steps);
+            if (earlyResult.isPresent()) {
+                return earlyResult.get();
+            }
+            if (step.roles().contains(StepExecutionRole.SERIAL) && firstFailure.isPresent()) {
+                // Stop after a failure in a serial block even if the run is committed, so that the failure is not
+                // repeated on more hosts.
+                break;
+            }
+        }
+        return new ExecutionResult.FinishedResult(firstFailure
+                .<RunOutcome>map(
+                        cause -> new RunOutcome.ManualInterventionOutcome(cause, true, unresolvedActions, Set.of()))
+                .orElse(new RunOutcome.SuccessOutcome()));
+    }
+
+    /**
+     * Returns the step at the given index, plus the following steps that hosts can run without waiting for each other.
+     * Steps that were already started are resumed one at a time.
+     */
+    private List<RunPlan.Step> findNextStepGroup(RunPlan plan, int from) {
+        int to = from + 1;
+        while (to < plan.steps().size() && plan.steps().get(to).barrier().isPresent()) {
+            to++;
+        }
+        var steps = plan.steps().subList(from, to);
+        boolean fresh = steps.stream().noneMatch(step -> log.state().steps().containsKey(step.index()));
+        return fresh && !isCommitted() ? steps : steps.subList(0, 1);
+    }
+
+    private Set<String> listActiveHosts() {
+        var hosts = new LinkedHashSet<>(fleet.nodes().keySet());
+        hosts.removeAll(droppedHosts);
+        return hosts;
+    }
+
+    private boolean isCommitted() {
+        return log.state().phase() == RunState.RunPhase.COMMITTED;
+    }
+
+    private Optional<ExecutionResult> runStepGroup(RunPlan plan, List<RunPlan.Step> steps) {
+        var step = steps.getFirst();
+        boolean committed = isCommitted();
+        var before = "interrupted before step " + (step.index() + 1);
+        if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW) {
+            return Optional.of(new ExecutionResult.FinishedResult(
+                    new RunOutcome.InterruptedOutcome(new StopCause.StopRequested(before))));
+        }
+        if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.ROLL_BACK && !committed) {
+            return Optional.of(new ExecutionResult.RollbackRequiredResult(new StopCause.StopRequested(before)));
+        }
+        var unconfirmed = step.question().flatMap(question -> confirmStep(plan, step, question));
+        if (unconfirmed.isPresent()) {
+            return unconfirmed;
+        }
+        ReconstructedJournal.createDowntimeStartEntry(step, clock.instant())
+                .ifPresent(note -> appendToHostJournals(step.actions().keySet(), note));
+        var failures = step.commits()
+                ? commitRun(step)
+                : steps.size() > 1 ? executeStepsIndependentlyPerHost(steps) : executeStep(step);
+        if (failures.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!committed) {
+            var cause = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE
+                    ? failures.values().iterator().next()
+                    : new StopCause.StopRequested("interrupted during " + describeStep(step));
+            return Optional.of(stopOrRollBack(step, cause, false));
+        }
+        if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW) {
+            // The user cancelled the actions, so do not report them as failures that need manual repair.
+            return Optional.of(new ExecutionResult.FinishedResult(new RunOutcome.InterruptedOutcome(
+                    new StopCause.StopRequested("interrupted during " + describeStep(step)))));
+        }
+        // A run cannot be rolled back after its commit step, so it continues on the remaining hosts.
+        firstFailure = firstFailure.or(() -> failures.values().stream().findFirst());
+        failures.forEach((host, cause) -> unresolvedActions.add(toUnresolvedAction(host, step, cause)));
+        droppedHosts.addAll(failures.keySet());
+        return Optional.empty();
+    }
+
+    /** Prompts the user, and repeats the checks that went stale meanwhile. Returns empty if the run may continue. */
+    private Optional<ExecutionResult> confirmStep(RunPlan plan, RunPlan.Step step, ConfirmationPrompt question) {
+        var response = operator.confirm(question);
+        boolean isAnsweredInAdvance = response.isDone();
+        if (!awaitConfirmation(response, question.limit())) {
+            return Optional.of(handleDeclinedConfirmation(step, isCommitted()));
+        }
+        if (isAnsweredInAdvance) {
+            return Optional.empty();
+        }
+        // Stop instead of rolling back, because the user must decide whether to keep the edit.
+        return files.findEditedFiles(listActiveHosts()).stream()
+                .findFirst()
+                .map(edit -> new StopCause.ActionFailed(
+                        step.index(), step.name(), edit.host(), edit.action(), edit.failure()))
+                .<ExecutionResult>map(
+                        cause -> new ExecutionResult.FinishedResult(new RunOutcome.InterruptedOutcome(cause)))
+                .or(() -> repeatStaleChecks(plan, step));
+    }
+
+    private Optional<ExecutionResult> repeatStaleChecks(RunPlan plan, RunPlan.Step prompt) {
+        for (var check : StaleCheckFinder.findStaleSteps(plan, log.state())) {
+            var earlyResult = check.index() < prompt.index()
+                    ? runStepGroup(plan, List.of(check))
+                    : Optional.<ExecutionResult>empty();
+            if (earlyResult.isPresent()) {
+                return earlyResult;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether the user confirmed before an interrupt or the timeout. */
+    private boolean awaitConfirmation(Future<Boolean> response, Duration timeout) {
+        var deadline = System.nanoTime() + timeout.toNanos();
+        var confirmed = Optional.<Boolean>empty();
+        while (confirmed.isEmpty()
+                && interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE
+                && System.nanoTime() < deadline) {
+            confirmed = pollConfirmation(response);
+        }
+        response.cancel(true);
+        return confirmed.orElse(false);
+    }
+
+    private static Optional<Boolean> pollConfirmation(Future<Boolean> response) {
+        try {
+            return Optional.of(response.get(POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS));
+        } catch (TimeoutException e) {
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("failed to prompt for confirmation", e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.of(false);
+        }
+    }
+
+    private ExecutionResult handleDeclinedConfirmation(RunPlan.Step step, boolean committed) {
+        var cause = new StopCause.StopRequested(
+                interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE
+                        ? describeStep(step) + " was not confirmed"
+                        : "interrupted during " + describeStep(step));
+        return stopOrRollBack(step, cause, committed);
+    }
+
+    private ExecutionResult stopOrRollBack(RunPlan.Step step, StopCause cause, boolean committed) {
+        boolean stop = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
+                || committed
+                || !step.rollsBack();
+        return stop
+                ? new ExecutionResult.FinishedResult(new RunOutcome.InterruptedOutcome(cause))
+                : new ExecutionResult.RollbackRequiredResult(cause);
+    }
+
+    private Map<String, StopCause> executeStep(RunPlan.Step step) {
+        var guarded = listActiveHosts();
+        guarded.retainAll(step.actions().keySet());
+        var decisions = new GuardEvaluator(fleet, log.state(), claim.run()).decide(step, guarded);
+        if (!decisions.failures().isEmpty()) {
+            return new TreeMap<>(decisions.failures());
+        }
+        var pending = beginStep(step, decisions.skipped());
+        recordStepStartOnHosts(List.of(step));
+        droppedHosts.forEach(host -> {
+            var left = pending.remove(host);
+            if (left != null) {
+                runner.reportNotStarted(host, left, log::write);
+                unresolvedActions.add(describeSkippedStep(host, step));
+            }
+        });
+        var scope = isCommitted() ? StepRunner.FailureScope.PER_HOST : StepRunner.FailureScope.ALL_HOSTS;
+        var failures = runner.execute(pending, scope, log::write);
+        files.recordVersionsAfter(List.of(step), listActiveHosts());
+        if (failures.isEmpty()
+                && droppedHosts.stream().allMatch(host -> step.actionsOn(host).isEmpty())) {
+            log.write(new RunEvent.StepEnded(clock.instant(), step.index()));
+        }
+        return failures;
+    }
+
+    /**
+     * Records the start of a step in the journal of every host, if another machine would need that record to take over
+     * the run. Of steps that start together, the last is recorded, because a lost host may have reached any of them.
+     */
+    private void recordStepStartOnHosts(List<RunPlan.Step> steps) {
+        var step = steps.getLast();
+        boolean changes = steps.stream()
+                .flatMap(each -> each.actions().values().stream())
+                .flatMap(List::stream)
+                .anyMatch(Action::changesHostState);
+        boolean needsNote = RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles())
+                || log.state().attempt() > 1
+                // A takeover that cannot reach a host must know that its command may have run.
+                || (step.canStopRollback() && fleet.nodes().size() > 1);
+        if (step.isCheckpoint() || (changes && needsNote)) {
+            appendToHostJournals(
+                    listActiveHosts(),
+                    RunProgressJournalEntries.formatStepStartEntry(
+                            step.index(), log.state().attempt()));
+        }
+    }
+
+    /** Executes the steps on each host without waiting for the other hosts. A failure on one host stops all hosts. */
+    private Map<String, StopCause> executeStepsIndependentlyPerHost(List<RunPlan.Step> steps) {
+        log.write(new RunEvent.StepsReleased(
+                clock.instant(), steps.getFirst().index(), steps.getLast().index()));
+        recordStepStartOnHosts(steps);
+        var pending = new LinkedHashMap<String, List<PendingAction>>();
+        for (var step : steps) {
+            for (var host : step.actions().keySet()) {
+                var hostActions = PendingAction.findRemainingActions(
+                        step.index(),
+                        getStepState(step.index()),
+                        host,
+                        true,
+                        log.state().attempt(),
+                        claim.epoch(),
+                        nodeJournals);
+                pending.computeIfAbsent(host, _ -> new ArrayList<>()).addAll(hostActions);
+            }
+        }
+        pending.values().removeIf(List::isEmpty);
+        var results = new ActionResultSequencer(log, clock, steps, pending, step -> {
+            log.write(step.toWriteAheadEvent(clock.instant()));
+            step.actions()
+                    .keySet()
+                    .forEach(host -> markRollbackOnlyActionsDone(step.index(), getStepState(step.index()), host));
+        });
+        var failures = runner.execute(pending, StepRunner.FailureScope.ALL_HOSTS, results);
+        if (!failures.isEmpty()) {
+            results.flushAfterFailure();
+        }
+        files.recordVersionsAfter(steps, listActiveHosts());
+        return failures;
+    }
+
+    /** Writes the actions that a step is about to execute to the journal, and returns the pending actions by host. */
+    private Map<String, List<PendingAction>> beginStep(RunPlan.Step step, Map<String, ActionResult> skipped) {
+        var before = Optional.ofNullable(log.state().steps().get(step.index()));
+        if (before.isEmpty()) {
+            log.write(step.toWriteAheadEvent(clock.instant()));
+        }
+        var state = before.orElseGet(() -> getStepState(step.index()));
+        boolean repeated = log.state().finished().contains(step.index());
+        var pending = new LinkedHashMap<String, List<PendingAction>>();
+        var indexes = new TreeMap<String, List<Integer>>();
+        for (var host : step.actions().keySet()) {
+            markRollbackOnlyActionsDone(step.index(), state, host);
+            var hostActions = repeated
+                    ? PendingAction.listNonRollbackActions(step.index(), state, host)
+                    : PendingAction.findRemainingActions(
+                            step.index(),
+                            state,
+                            host,
+                            before.isEmpty(),
+                            log.state().attempt(),
+                            claim.epoch(),
+                            nodeJournals);
+            if (before.isPresent() && !repeated && !awaitsRunningCommand(host, hostActions)) {
+                hostActions = PendingAction.prependStaleChecks(step.index(), state, host, hostActions);
+            }
+            var skipResult = skipped.get(host);
+            if (skipResult != null) {
+                hostActions = skipActions(host, hostActions, skipResult);
+            }
+            if (!hostActions.isEmpty()) {
+                pending.put(host, hostActions);
+                indexes.put(host, hostActions.stream().map(PendingAction::index).toList());
+            }
+        }
+        if (before.isPresent() && !indexes.isEmpty()) {
+            log.write(new RunEvent.StepResumed(clock.instant(), step.index(), indexes));
+        }
+        return pending;
+    }
+
+    /** Marks the actions of a skipped step as unchanged. Returns the actions that the rollback of another step relies on. */
+    private List<PendingAction> skipActions(String host, List<PendingAction> actions, ActionResult result) {
+        var remaining = new ArrayList<PendingAction>();
+        for (var each : actions) {
+            if (each.action().hasEffect(Effect.RecordsState.class)) {
+                remaining.add(each);
+            } else {
+                log.write(each.toActionEndedEvent(clock.instant(), host, result));
+            }
+        }
+        return remaining;
+    }
+
+    /** Returns whether the first action reattaches to a command. The host allows this only at the start of a batch. */
+    private boolean awaitsRunningCommand(String host, List<PendingAction> actions) {
+        return actions.stream()
+                .limit(1)
+                .anyMatch(first -> nodeJournals
+                        .findRunningCommand(
+                                host, ActionSequenceNumbers.toBaseSequenceNumber(first.number()), first.action())
+                        .isPresent());
+    }
+
+    private StepState getStepState(int step) {
+        return Optional.ofNullable(log.state().steps().get(step)).orElseThrow();
+    }
+
+    /** Marks actions that run only during a rollback as done, because a rollback skips actions that are not done. */
+    private void markRollbackOnlyActionsDone(int number, StepState step, String host) {
+        for (int index = 0; index < step.actionsOn(host).size(); index++) {
+            if (!step.actionsOn(host).get(index).direction().appliesToNormalRun()
+                    && step.status(host, index) == ActionStatus.IN_DOUBT) {
+                log.write(new RunEvent.ActionEnded(
+                        clock.instant(), number, host, index, new ActionResult.SuccessResult(Duration.ZERO)));
+            }
+        }
+    }
+
+    /**
+     * Commits the run by writing a commit record to every host. Until all hosts have the record, any failure rolls back
+     * the run. A reboot between steps counts as a failure.
+     */
+    private Map<String, StopCause> commitRun(RunPlan.Step step) {
+        log.write(new RunEvent.CommitBegan(clock.instant(), step.index()));
+        var journals = new ConcurrentHashMap<String, NodeJournal>();
+        var unread = NodeSet.runInParallel(
+                fleet.nodes().keySet(),
+                host -> sendCommitRequest(step, host, node -> journals.put(host, node.readJournal(claim.run()))));
+        var reboots = new HashMap<String, StopCause>();
+        journals.forEach((host, journal) -> new NodeJournalReconciler(
+                        Map.of(host, journal), log.state().attempt())
+                .findRebootedHost(log.state())
+                .ifPresent(cause -> reboots.put(host, cause)));
+        // The check probes every host, so it must not run next to other requests.
+        if (!reboots.isEmpty() && !new RollbackPrecheck(fleet).canRollBack(log.state())) {
+            reboots.clear();
+        }
+        var results = NodeSet.runInParallel(
+                fleet.nodes().keySet(),
+                host -> Objects.requireNonNull(unread.get(host))
+                        .or(() -> Optional.ofNullable(reboots.get(host)))
+                        .or(() -> sendCommitRequest(
+                                step, host, node -> node.appendJournalNote(claim, ReconstructedJournal.COMMIT_NOTE))));
+        var failures = new LinkedHashMap<String, StopCause>();
+        results.forEach((host, cause) -> cause.ifPresent(reason -> failures.put(host, reason)));
+        if (failures.isEmpty()) {
+            log.write(new RunEvent.RunCommitted(clock.instant(), step.index()));
+        } else {
+            // The run's commit record did not reach every host, so revoke it on the hosts that stored it.
+            appendToHostJournals(
+                    results.keySet().stream()
+                            .filter(host -> !failures.containsKey(host))
+                            .toList(),
+                    ReconstructedJournal.COMMIT_REVOKED_NOTE);
+        }
+        return failures;
+    }
+
+    @FunctionalInterface
+    private interface CommitRequest {
+        void sendTo(Node node) throws NodeUnreachableException;
+    }
+
+    private Optional<StopCause> sendCommitRequest(RunPlan.Step step, String host, CommitRequest request) {
+        try {
+            request.sendTo(fleet.node(host));
+            return Optional.empty();
+        } catch (LockLostException e) {
+            throw log.markLockLost(String.valueOf(e.getMessage()));
+        } catch (NodeUnreachableException e) {
+            return Optional.of(new StopCause.HostLost(step.index(), step.name(), host, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private RunOutcome.UnresolvedAction describeSkippedStep(String host, RunPlan.Step step) {
+        var reason = unclaimedHosts.remove(host);
+        if (reason != null) {
+            firstFailure = firstFailure.or(() -> Optional.of(new StopCause.HostLost(
+                    step.index(), step.name(), host, reason.failure().summary())));
+            return reason;
+        }
+        return diagnoseEarlierFailure(host, step)
+                .orElseGet(() -> new RunOutcome.UnresolvedAction(
+                        host,
+                        step.name(),
+                        "run this step",
+                        OperationFailure.of("skipped because an earlier step failed on this host")));
+    }
+
+    /**
+     * Runs the health probes of a skipped step once, to diagnose an earlier failure on the host. The result is not
+     * recorded in the journal, so a resumed run repeats the probes.
+     */
+    private Optional<RunOutcome.UnresolvedAction> diagnoseEarlierFailure(String host, RunPlan.Step step) {
+        for (var action : step.actionsOn(host)) {
+            var probe = action.streamEffects(Effect.WaitsFor.class)
+                    .map(Effect.WaitsFor::probe)
+                    .findFirst();
+            if (probe.filter(Probe::isUsefulForFailureDiagnosis).isPresent()) {
+                try {
+                    if (fleet.node(host).evaluateProbe(probe.get(), DIAGNOSIS_TIMEOUT)
+                                    instanceof ProbeResult.ProbeFailure(var found, var permanent, var _)
+                            && permanent) {
+                        return Optional.of(new RunOutcome.UnresolvedAction(
+                                host, step.name(), action.describe(), OperationFailure.of(found)));
+                    }
+                } catch (NodeUnreachableException e) {
+                    return Optional.of(new RunOutcome.UnresolvedAction(
+                            host, step.name(), "reach the host", OperationFailure.of(String.valueOf(e.getMessage()))));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static RunOutcome.UnresolvedAction toUnresolvedAction(String host, RunPlan.Step step, StopCause cause) {
+        return switch (cause) {
+            case StopCause.ActionFailed failed ->
+                new RunOutcome.UnresolvedAction(host, step.name(), failed.action(), failed.failure());
+            case StopCause.HostLost lost ->
+                new RunOutcome.UnresolvedAction(
+                        host, step.name(), "reach the host", OperationFailure.of(lost.reason()));
+            case StopCause.StopRequested requested ->
+                new RunOutcome.UnresolvedAction(host, step.name(), "continue", OperationFailure.of(requested.by()));
+        };
+    }
+
+    /**
+     * Writes a note to the journal on each host, ignoring unreachable hosts. The next step reports those hosts, and a
+     * process that takes over the run can read the note from another host.
+     */
+    private void appendToHostJournals(Collection<String> hosts, String text) {
+        NodeSet.runInParallel(hosts, host -> {
+            try {
+                fleet.node(host).appendJournalNote(claim, text);
+                return true;
+            } catch (LockLostException e) {
+                throw log.markLockLost(String.valueOf(e.getMessage()));
+            } catch (NodeUnreachableException e) {
+                return false;
+            }
+        });
+    }
+
+    private static String describeStep(RunPlan.Step step) {
+        return "step " + (step.index() + 1) + " (" + step.name() + ")";
+    }
+}

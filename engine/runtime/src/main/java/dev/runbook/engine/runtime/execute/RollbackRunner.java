@@ -1,0 +1,464 @@
+package dev.runbook.engine.runtime.execute;
+
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.OperationFailure;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
+import dev.runbook.engine.runtime.journal.StepState;
+import dev.runbook.engine.transport.ActionBatch;
+import dev.runbook.engine.transport.NodeLockRequest;
+import dev.runbook.engine.transport.NodeSet;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Rolls back a run by undoing its {@link RunState#undoableSteps} in reverse order. Each step is undone on all of its
+ * hosts before the preceding step, except as {@link #listUndoOrder} describes.
+ * If an undo fails on a host, the rollback stops on that host, because the
+ * preconditions of the remaining undo actions may not hold. The other hosts continue unless {@link RollbackQuorumGuard}
+ * prevents it. See also {@link UndoPostponement}.
+ */
+final class RollbackRunner {
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
+
+    /** The number of times an undo action is retried after the connection to a host is lost. */
+    private static final int MAX_RETRIES = 2;
+
+    private static final String PENDING_REBOOT_MESSAGE = "the reboot is still pending, so the host can go down at any"
+            + " time. Wait until the host has rebooted. Alternatively, cancel the reboot and remove the file"
+            + " /var/lib/runbook/lock/reboot on the host";
+
+    private final NodeSet fleet;
+    private final RunEventRecorder log;
+    private final Clock clock;
+    private final RunCancellationSignal interrupt;
+    private final NodeLockRequest claim;
+    private final String run;
+    private final long epoch;
+    private final boolean superseded;
+    private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
+
+    /** The hosts that have responded with a failure. They are not lost, although a repeated rollback skips them. */
+    private final Set<String> failed = new HashSet<>();
+
+    /**
+     * Creates a rollback runner. If {@code superseded} is true, a later run has replaced the original cluster, so its
+     * services are not restarted.
+     */
+    RollbackRunner(
+            NodeSet fleet,
+            RunEventRecorder log,
+            Clock clock,
+            RunCancellationSignal interrupt,
+            NodeLockRequest claim,
+            boolean superseded) {
+        this.superseded = superseded;
+        this.fleet = fleet;
+        this.log = log;
+        this.clock = clock;
+        this.interrupt = interrupt;
+        this.claim = claim;
+        this.run = claim.run();
+        this.epoch = claim.epoch();
+    }
+
+    /**
+     * The result of a rollback.
+     *
+     * @param unresolvedByHost the action that could not be undone, by host
+     * @param unreachable the subset of those hosts that were unreachable
+     * @param reachedAllSteps whether the rollback reached every step
+     */
+    record RollbackResult(
+            Map<String, RunOutcome.UnresolvedAction> unresolvedByHost,
+            Set<String> unreachable,
+            boolean reachedAllSteps) {
+        RollbackResult {
+            unresolvedByHost = Collections.unmodifiableMap(new LinkedHashMap<>(unresolvedByHost));
+            unreachable = Set.copyOf(unreachable);
+        }
+
+        boolean isComplete() {
+            return reachedAllSteps && unresolvedByHost.isEmpty();
+        }
+
+        List<RunOutcome.UnresolvedAction> unresolvedActions() {
+            return List.copyOf(unresolvedByHost.values());
+        }
+
+        Map<String, RunOutcome.UnresolvedAction> getUnresolvedExcluding(Set<String> hosts) {
+            var others = new LinkedHashMap<>(unresolvedByHost);
+            others.keySet().removeAll(hosts);
+            return others;
+        }
+    }
+
+    /** Undoes the steps of a run on all hosts except {@code skippedHosts}, which maps each host to a reason. */
+    RollbackResult run(RunState state, Map<String, RunOutcome.UnresolvedAction> skippedHosts) {
+        var unresolved = new LinkedHashMap<>(skippedHosts);
+        unresolved.keySet().retainAll(PendingRollbackHostFinder.findHostsToRollBack(state));
+        unreachable.clear();
+        unreachable.addAll(unresolved.keySet());
+        if (hasPendingReboot(state, unresolved)) {
+            // No health check can foresee the reboot, so it is not safe to undo anything on the other hosts either.
+            return new RollbackResult(unresolved, unreachable, false);
+        }
+        boolean mayRestoredMembersServe = false;
+        for (var entry : listUndoOrder(state)) {
+            if (isStopRequested()) {
+                return new RollbackResult(unresolved, unreachable, false);
+            }
+            var step = entry.step();
+            var postponement = choosePostponement(state, mayRestoredMembersServe);
+            var hosts = entry.hosts().stream()
+                    .filter(host ->
+                            !unresolved.containsKey(host) && fleet.nodes().containsKey(host))
+                    .filter(host -> StepRollbackActions.of(step, host).hasAnythingToUndo())
+                    .toList();
+            if (postponement == UndoPostponement.STARTS_AND_WAITS
+                    && hosts.stream()
+                            .anyMatch(host -> UndoPostponement.mayStartServiceAnyway(
+                                    StepRollbackActions.of(step, host).undos()))) {
+                return new RollbackResult(unresolved, unreachable, false);
+            }
+            if (!hosts.isEmpty()) {
+                log.write(new RunEvent.StepUndoBegan(clock.instant(), entry.number(), hosts));
+            }
+            Map<String, Optional<RunOutcome.UnresolvedAction>> results = hosts.stream()
+                            .anyMatch(host -> restartsService(step, host))
+                    ? undoOneHostAtATime(entry.number(), step, hosts, postponement)
+                    : NodeSet.runInParallel(hosts, host -> undoOnHost(entry.number(), step, host, postponement));
+            results.forEach((host, leftover) -> leftover.ifPresent(reason -> unresolved.put(host, reason)));
+            unresolved.keySet().stream()
+                    .filter(host -> !unreachable.contains(host))
+                    .forEach(failed::add);
+            mayRestoredMembersServe |=
+                    !superseded && RollbackQuorumGuard.canRestoredMembersFormQuorum(step, unresolved.keySet());
+            if (results.size() < hosts.size() || (mayRestoredMembersServe && !isOnlyMinorityReachable(state))) {
+                return new RollbackResult(unresolved, unreachable, false);
+            }
+        }
+        return new RollbackResult(unresolved, unreachable, true);
+    }
+
+    private UndoPostponement choosePostponement(RunState state, boolean mayRestoredMembersServe) {
+        if (mayRestoredMembersServe) {
+            return UndoPostponement.STARTS_AND_WAITS;
+        }
+        return isOnlyMinorityReachable(state) ? UndoPostponement.WAITS : UndoPostponement.NOTHING;
+    }
+
+    private boolean isOnlyMinorityReachable(RunState state) {
+        var lost = new HashSet<>(unreachable);
+        lost.removeAll(failed);
+        return state.plan().isPresent()
+                && RollbackQuorumGuard.isOnlyMinorityReachable(state.plan().get(), lost);
+    }
+
+    private record StepUndo(int number, StepState step, List<String> hosts) {}
+
+    /**
+     * Returns the steps in reverse order. A host whose restart failed is repaired before the deferred restarts of the
+     * other members of its cluster, even if its files come from an earlier step. Until then, those members could not
+     * stop safely, or could not start without a quorum.
+     */
+    private static List<StepUndo> listUndoOrder(RunState state) {
+        var steps = DeferredRestartSelector.listStepsToUndo(state).descendingMap();
+        var repairSteps = new HashMap<String, Integer>();
+        steps.forEach((number, step) -> step.actions().keySet().stream()
+                .filter(host -> DeferredRestartSelector.repairsFailedRestart(state, step, host)
+                        && hasGuardedDeferredRestart(step, host))
+                .forEach(host -> repairSteps.put(host, number)));
+        int lastRepair = repairSteps.values().stream().min(Integer::compare).orElse(Integer.MAX_VALUE);
+        var order = new ArrayList<StepUndo>();
+        var postponed = new ArrayList<StepUndo>();
+        var waiting = new HashSet<String>();
+        steps.forEach((number, step) -> {
+            var hosts = new TreeSet<>(step.actions().keySet());
+            if (number >= lastRepair) {
+                hosts.stream()
+                        .filter(host -> !repairSteps.containsKey(host) && hasGuardedDeferredRestart(step, host))
+                        .forEach(waiting::add);
+                postponed.add(new StepUndo(
+                        number, step, hosts.stream().filter(waiting::contains).toList()));
+                hosts.removeAll(waiting);
+            }
+            order.add(new StepUndo(number, step, List.copyOf(hosts)));
+            if (number == lastRepair) {
+                postponed.stream().filter(undo -> !undo.hosts().isEmpty()).forEach(order::add);
+            }
+        });
+        return order;
+    }
+
+    private static boolean hasGuardedDeferredRestart(StepState step, String host) {
+        return StepRollbackActions.of(step, host).undos().stream()
+                .anyMatch(undo -> undo.isDeferredRestart() && undo.isPrecondition());
+    }
+
+    /**
+     * Returns whether a host is still up although the run has requested its reboot. Adds each host whose reboot is not
+     * known to be over to {@code unresolved}, so that the run keeps its locks.
+     */
+    private boolean hasPendingReboot(RunState state, Map<String, RunOutcome.UnresolvedAction> unresolved) {
+        boolean isPending = false;
+        for (var step : state.undoableSteps().values()) {
+            for (var host : new TreeSet<>(step.actions().keySet())) {
+                if (!hasUnfinishedReboot(step, host) || !fleet.nodes().containsKey(host)) {
+                    continue;
+                }
+                try {
+                    if (fleet.node(host).readJournal(run).rebootPending()) {
+                        isPending = true;
+                        unresolved.put(host, toUnresolvedReboot(step, host, PENDING_REBOOT_MESSAGE));
+                    }
+                } catch (NodeUnreachableException e) {
+                    unreachable.add(host);
+                    unresolved.put(host, toUnresolvedReboot(step, host, e.formatMessageWithoutHost(host)));
+                }
+            }
+        }
+        return isPending;
+    }
+
+    private static boolean hasUnfinishedReboot(StepState step, String host) {
+        return step.hasAction(
+                host, (action, status) -> action.hasEffect(Effect.RebootsHost.class) && status.isUnresolved());
+    }
+
+    private static RunOutcome.UnresolvedAction toUnresolvedReboot(StepState step, String host, String reason) {
+        return new RunOutcome.UnresolvedAction(
+                host, step.name(), "confirm that the reboot is over", OperationFailure.of(reason));
+    }
+
+    /**
+     * Undoes a step that restarts services, one host at a time. A host whose service is down goes first, because no
+     * other instance can safely be stopped until that service is running again.
+     */
+    private Map<String, Optional<RunOutcome.UnresolvedAction>> undoOneHostAtATime(
+            int number, StepState step, List<String> hosts, UndoPostponement postponement) {
+        var results = new LinkedHashMap<String, Optional<RunOutcome.UnresolvedAction>>();
+        var remaining = new ArrayList<>(hosts);
+        while (!remaining.isEmpty() && !isStopRequested()) {
+            var next = remaining.stream()
+                    .filter(host -> remaining.size() == 1
+                            || StepRollbackActions.of(step, host).listPreconditions().stream()
+                                    .allMatch(probe -> isProbeSatisfied(host, probe)))
+                    .findFirst()
+                    .orElse(remaining.getFirst());
+            remaining.remove(next);
+            results.put(next, undoOnHost(number, step, next, postponement));
+        }
+        return results;
+    }
+
+    private static boolean restartsService(StepState step, String host) {
+        return StepRollbackActions.of(step, host).undos().stream().anyMatch(StepRollbackActions.UndoAction::isRolling);
+    }
+
+    private boolean isStopRequested() {
+        return interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW;
+    }
+
+    private Optional<RunOutcome.UnresolvedAction> undoOnHost(
+            int number, StepState step, String host, UndoPostponement postponement) {
+        var undos = StepRollbackActions.of(step, host);
+        var immediate =
+                superseded ? skipServiceStarts(number, host, undos) : postponement.selectImmediate(undos.undos());
+        if (!superseded && immediate.size() < undos.undos().size()) {
+            try {
+                fleet.node(host).appendJournalNote(claim, UndoPostponement.JOURNAL_NOTE);
+            } catch (NodeUnreachableException e) {
+                unreachable.add(host);
+                return Optional.of(toUnresolvedAction(
+                        step, host, undos.undos().getFirst(), OperationFailure.of(e.formatMessageWithoutHost(host))));
+            }
+        }
+        var leftover = executeUndoActions(number, step, host, immediate);
+        return leftover.or(() -> undos.irreversible()
+                .map(impossible -> new RunOutcome.UnresolvedAction(
+                        host,
+                        step.name(),
+                        "undo the action \"" + impossible.action().describe() + "\"",
+                        OperationFailure.of("the action cannot be undone automatically: " + impossible.reason()))));
+    }
+
+    private List<StepRollbackActions.UndoAction> skipServiceStarts(int step, String host, StepRollbackActions undos) {
+        undos.undos().stream()
+                .filter(undo -> undo.startsOrAwaitsService())
+                .forEach(undo -> log.write(new RunEvent.UndoEnded(
+                        clock.instant(), step, host, undo.index(), new ActionResult.UnchangedResult(Duration.ZERO))));
+        return undos.undos().stream()
+                .filter(undo -> !undo.startsOrAwaitsService())
+                .toList();
+    }
+
+    private Optional<RunOutcome.UnresolvedAction> executeUndoActions(
+            int number, StepState step, String host, List<StepRollbackActions.UndoAction> undos) {
+        int attempts = 0;
+        var pending = undos;
+        while (!pending.isEmpty()) {
+            var remaining = pending;
+            var results = new ArrayList<ActionResult>();
+            var items = remaining.stream()
+                    .map(each -> new HostProgressReporter.BatchItem(number, each.index(), each.action()))
+                    .toList();
+            var activity = new HostProgressReporter(log.observer(), host, items, (index, result) -> {
+                log.throwIfLockLost(host, result);
+                var item = remaining.get(index);
+                var reconciled = tolerateRepeatedFailure(
+                        number, step, host, item, reconcileUndoResult(step, host, item.index(), result));
+                results.add(reconciled);
+                log.write(new RunEvent.UndoEnded(clock.instant(), number, host, item.index(), reconciled));
+            });
+            fleet.node(host).execute(buildBatch(number, remaining), activity.start());
+            if (results.isEmpty()) {
+                results.add(new ActionResult.PreconditionFailedResult(
+                        OperationFailure.of("the connection to the host was lost"), Duration.ZERO));
+            }
+            if (results.getLast() instanceof ActionResult.UnknownOutcomeResult
+                    && attempts++ < MAX_RETRIES
+                    && !isStopRequested()) {
+                // Retry, because each undo action is idempotent and the host or its sshd may just be restarting.
+                var inDoubt = remaining.subList(results.size() - 1, remaining.size());
+                pending = prependPreconditions(
+                        undos, inDoubt.subList(recordCompletedUndoActions(number, host, inDoubt), inDoubt.size()));
+                continue;
+            }
+            var failure = StepRunner.extractFailure(results.getLast());
+            if (failure.isPresent()) {
+                if (results.getLast() instanceof ActionResult.UnknownOutcomeResult
+                        || results.getLast() instanceof ActionResult.UndeliveredResult) {
+                    unreachable.add(host);
+                }
+                remaining
+                        .subList(results.size(), remaining.size())
+                        .forEach(item -> log.write(new RunEvent.UndoEnded(
+                                clock.instant(), number, host, item.index(), new ActionResult.NotStartedResult())));
+                return Optional.of(toUnresolvedAction(step, host, remaining.get(results.size() - 1), failure.get()));
+            }
+            // A host aborts a batch when an action's precondition fails, so send the remaining actions again.
+            pending = remaining.subList(results.size(), remaining.size());
+        }
+        return Optional.empty();
+    }
+
+    /** Repeats the safety checks before the remaining changes, because the host may have been lost for minutes. */
+    private static List<StepRollbackActions.UndoAction> prependPreconditions(
+            List<StepRollbackActions.UndoAction> all, List<StepRollbackActions.UndoAction> remaining) {
+        return remaining.stream().noneMatch(undo -> undo.action().changesHostState())
+                ? remaining
+                : Stream.concat(
+                                all.stream().filter(StepRollbackActions.UndoAction::isPrecondition),
+                                remaining.stream().filter(undo -> !undo.isPrecondition()))
+                        .toList();
+    }
+
+    /** Records the undo actions that the host completed after the connection was lost, and returns their count. */
+    private int recordCompletedUndoActions(int step, String host, List<StepRollbackActions.UndoAction> inDoubt) {
+        var batch = buildBatch(step, inDoubt);
+        log.observer().onWaiting(host, StepRunner.RECONNECTING_MESSAGE);
+        try {
+            int completed = new InterruptedBatchReconciler(fleet.node(host).awaitPendingActions(batch), epoch)
+                    .countCompleted(batch.numbers());
+            for (var item : inDoubt.subList(0, completed)) {
+                log.write(new RunEvent.UndoEnded(
+                        clock.instant(), step, host, item.index(), new ActionResult.SuccessResult(Duration.ZERO)));
+            }
+            return completed;
+        } catch (NodeUnreachableException e) {
+            // The host is still unreachable. The next undo attempt reports the error.
+            return 0;
+        }
+    }
+
+    private static RunOutcome.UnresolvedAction toUnresolvedAction(
+            StepState step, String host, StepRollbackActions.UndoAction item, OperationFailure failure) {
+        return new RunOutcome.UnresolvedAction(host, step.name(), item.action().describe(), failure);
+    }
+
+    private ActionBatch buildBatch(int step, List<StepRollbackActions.UndoAction> undos) {
+        return new ActionBatch(
+                run,
+                epoch,
+                undos.stream()
+                        .map(each -> ActionSequenceNumbers.computeUndoSequenceNumber(step, each.number()))
+                        .map(number -> ActionSequenceNumbers.computeRerunSequenceNumber(
+                                number, log.state().attempt()))
+                        .toList(),
+                undos.stream()
+                        .map(each -> ActionSequenceNumbers.nameRecord(step, each.index()))
+                        .toList(),
+                undos.stream().map(each -> each.adaptTo(log.state())).toList());
+    }
+
+    /**
+     * Checks whether the refused undo of a move had nothing to undo, and if so treats it as successful.
+     * There is nothing to undo if the original action never ran, or if another process undid it and crashed before
+     * recording the result. The check uses a probe, because hosts report failed preconditions only as text.
+     */
+    private ActionResult reconcileUndoResult(StepState step, String host, int index, ActionResult result) {
+        boolean mayBeAlreadyUndone =
+                step.status(host, index) != ActionStatus.DONE || step.isUndoOutcomeUnknown(host, index);
+        return result instanceof ActionResult.PreconditionFailedResult
+                        && mayBeAlreadyUndone
+                        && step.actionsOn(host)
+                                .get(index)
+                                .streamEffects(Effect.MovesPath.class)
+                                .anyMatch(move -> isProbeSatisfied(host, new Probe.PathExistsProbe(move.path())))
+                ? new ActionResult.UnchangedResult(result.took())
+                : result;
+    }
+
+    /**
+     * Reports a restart that fails for the second time, instead of blocking the rollback, if the rollback stops at a command. The cause may be in a step that stays, and only a run that has ended can be reverted or applied again.
+     */
+    private ActionResult tolerateRepeatedFailure(
+            int number, StepState step, String host, StepRollbackActions.UndoAction undo, ActionResult result) {
+        var state = log.state();
+        if (!(result instanceof ActionResult.FailedResult(var failure, var took))
+                || state.findStoppingCommand().isEmpty()
+                || !undo.activatesService()
+                || isStopRequested()) {
+            return result;
+        }
+        int restart = step.actionsOn(host)
+                .get(undo.index())
+                .streamEffects(Effect.RepeatsRestart.class)
+                .map(Effect.RepeatsRestart::step)
+                .findFirst()
+                .orElse(number);
+        return state.finished().contains(restart)
+                ? result
+                : new ActionResult.SuccessResult(
+                        took,
+                        Optional.of("a service may be down, because step " + (restart + 1)
+                                + " failed again with the changes that stay: " + failure.summary()));
+    }
+
+    private boolean isProbeSatisfied(String host, Probe probe) {
+        try {
+            return fleet.node(host).evaluateProbe(probe, PROBE_TIMEOUT) instanceof ProbeResult.ProbeSuccess;
+        } catch (NodeUnreachableException e) {
+            // The host is unreachable, so treat the probe as not satisfied.
+            return false;
+        }
+    }
+}

@@ -1,0 +1,552 @@
+package dev.runbook.engine.runtime.execute;
+
+import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunEvent.ExitState;
+import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
+import dev.runbook.engine.runtime.journal.RunJournal;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
+import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.transport.NodeLockRequest;
+import dev.runbook.engine.transport.NodeSet;
+import java.time.Clock;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Executes a plan, resumes an unfinished run, and rolls back a run if an action fails. */
+public final class RunExecutor {
+    private final NodeSet fleet;
+    private final RunEventRecorder log;
+    private final Clock clock;
+    private final RunCancellationSignal interrupt;
+    private final NodeLockRequest claim;
+    private final RunLockManager locks;
+    private final ConfirmationPrompter operator;
+    private boolean superseded;
+
+    /** Whether the user asked to end the run. If so, the run ends instead of pausing at its last checkpoint. */
+    private boolean endRequested;
+
+    /**
+     * Creates an executor for one run.
+     *
+     * @param state the state in which an earlier process left the run, or the initial state
+     * @param hasRunEnded tests whether the run that holds a lock has finished, in which case its leftover lock is
+     *     released
+     */
+    public RunExecutor(
+            NodeSet fleet,
+            RunJournal journal,
+            RunObserver observer,
+            Clock clock,
+            RunCancellationSignal interrupt,
+            NodeLockRequest claim,
+            RunState state,
+            Predicate<NodeLockRequest> hasRunEnded,
+            ConfirmationPrompter operator) {
+        this.operator = operator;
+        this.fleet = fleet;
+        this.log = new RunEventRecorder(journal, observer, state, fleet::disconnect, fleet::cancel);
+        this.clock = clock;
+        this.interrupt = interrupt;
+        this.claim = claim;
+        this.locks = new RunLockManager(fleet, claim, hasRunEnded);
+        state.plan().ifPresent(locks::requireActions);
+        interrupt.addListener(this::cancelInterruptibleActions);
+    }
+
+    /**
+     * Cancels the running actions after Ctrl-C. The first Ctrl-C does not cancel a rollback or the steps after the
+     * run's commit step.
+     */
+    private void cancelInterruptibleActions() {
+        if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
+                || log.state().phase() == RunState.RunPhase.FORWARD) {
+            fleet.cancel();
+        }
+    }
+
+    /**
+     * Returns the hosts that the run still has locked. An unfinished run keeps its locks until its commit step. After
+     * that, a host remains locked only if it did not respond to the request to release the lock.
+     */
+    public List<String> lockedHosts() {
+        return locks.lockedHosts();
+    }
+
+    /**
+     * Makes this executor refuse to lock, and therefore to change, a host that does not store the given plan. Call this
+     * method for a run whose plan was read from a host and is not trusted.
+     *
+     * @param sha256 see {@link RunOwnershipTransfer#readStoredPlanDigest}
+     */
+    public void requireStoredPlan(String sha256) {
+        locks.requireStoredPlan(sha256);
+    }
+
+    /** Sets the test of whether this controller has the current journal of a lock's run. Otherwise, the hint for that lock suggests a takeover. */
+    public void setLocalJournalCheck(Predicate<NodeLockRequest> hasLocalJournal) {
+        locks.setLocalJournalCheck(hasLocalJournal);
+    }
+
+    /** Verifies that the hosts still match the plan. Runs with the locks held, immediately before the first action. */
+    @FunctionalInterface
+    public interface PlanValidityCheck {
+        /** Returns the differences from the plan, or an empty list if the plan is still valid. */
+        List<RunOutcome.UnresolvedAction> findDifferences();
+
+        /**
+         * Returns whether validating the plan requires queries to the hosts. If it does not, the plan can be sent
+         * together with the lock request, which saves a round trip.
+         */
+        default boolean requiresHostQueries() {
+            return true;
+        }
+    }
+
+    /** Locks every host, verifies that the plan is still valid, and then executes the steps in order. */
+    public RunOutcome applyPlan(Plan plan, RunEvent.RunInvocation call, PlanValidityCheck finalCheck) {
+        return runUnlessLockIsLost(() -> startRun(plan, call, finalCheck));
+    }
+
+    /**
+     * Runs a task, and stops immediately if another process takes over the run's locks. Also stops if the local journal
+     * cannot be written. The journals on the hosts then record the remaining progress.
+     */
+    private RunOutcome runUnlessLockIsLost(Supplier<RunOutcome> work) {
+        try {
+            return work.get();
+        } catch (RuntimeException e) {
+            if (log.findNewLockOwner().isPresent()) {
+                return new RunOutcome.LockLostOutcome(log.findNewLockOwner().get());
+            }
+            return handleJournalFailure(log.findWriteError().orElseThrow(() -> e));
+        }
+    }
+
+    private RunOutcome handleJournalFailure(String reason) {
+        if (log.state().plan().isPresent()) {
+            return new RunOutcome.InterruptedOutcome(new StopCause.StopRequested(
+                    reason + "; free up disk space first, or continue on another machine with "
+                            + SuggestedCommand.formatFromNodeOptions(
+                                    fleet.nodes().firstEntry().getKey())));
+        }
+        // No action runs before the plan is written to the journal, so the host locks can be released.
+        locks.release();
+        return new RunOutcome.NotStartedOutcome(List.of(new RunOutcome.UnresolvedAction(
+                "this machine", "journal", "write the journal", OperationFailure.of(reason))));
+    }
+
+    private RunOutcome startRun(Plan plan, RunEvent.RunInvocation call, PlanValidityCheck finalCheck) {
+        var began = new RunEvent.RunBegan(
+                clock.instant(),
+                claim.run(),
+                plan.runbook(),
+                List.copyOf(plan.hosts()),
+                claim.epoch(),
+                call,
+                Optional.of(claim.owner()));
+        log.write(began);
+        var planned = PlanJournalConverter.toJournalRecord(plan, clock.instant());
+        var text = RunOwnershipTransfer.splitPlan(fleet, began, planned);
+        boolean queriesHosts = finalCheck.requiresHostQueries();
+        var refused = locks.acquire(
+                        ActionSequenceNumbers.computeMaxRecordsPerNode(planned.plan()),
+                        queriesHosts ? Optional.empty() : Optional.of(text))
+                .allFailures();
+        if (refused.isEmpty() && queriesHosts) {
+            refused = finalCheck.findDifferences();
+            if (!refused.isEmpty()) {
+                locks.release();
+            }
+        }
+        if (!refused.isEmpty()) {
+            log.write(new RunEvent.RunEnded(clock.instant(), ExitState.ROLLED_BACK));
+            return new RunOutcome.NotStartedOutcome(refused);
+        }
+        log.write(planned);
+        refused = queriesHosts ? locks.storeOnAllHosts(text) : List.of();
+        return finishRun(
+                refused.isEmpty()
+                        ? executeRemainingSteps(planned.plan(), new NodeJournalReconciler(Map.of(), 1))
+                        : new RunOutcome.NotStartedOutcome(refused));
+    }
+
+    /**
+     * Resumes an unfinished run from its journal. Executes the remaining actions, continues a rollback that had
+     * started, or retries the steps after the checkpoint of a paused run. An action with an unknown outcome is executed
+     * only if its host reports that it was not done. If the host has no record, the user decides.
+     *
+     * @throws IllegalStateException if the run has already ended
+     */
+    public RunOutcome resume(List<UnknownOutcomeAction.UserDecision> decisions) {
+        return runUnlessLockIsLost(() -> resumeFromJournal(decisions));
+    }
+
+    private RunOutcome resumeFromJournal(List<UnknownOutcomeAction.UserDecision> decisions) {
+        return switch (log.state().phase()) {
+            case ENDED -> throw new IllegalStateException("run " + claim.run() + " has already ended");
+            case BACKWARD -> lockAndRollBack(log.state().cause().orElseThrow(), decisions);
+            case PAUSED ->
+                runWithLocks(
+                        HostReachabilityPolicy.EVERY_HOST,
+                        List.of(),
+                        _ -> List.of(),
+                        _ -> continueUnlessFileWasEdited(this::retryFromCheckpoint));
+            case NEW, FORWARD, COMMITTING, COMMITTED -> {
+                var plan = log.state().plan();
+                yield plan.isEmpty()
+                        // The previous process stopped before it wrote the plan to the journal, so no action has run.
+                        ? lockAndRollBack(
+                                new StopCause.StopRequested(
+                                        "the runbook process exited before the plan was written to the journal"),
+                                decisions)
+                        : runWithLocks(
+                                log.state().phase() == RunState.RunPhase.COMMITTED
+                                        ? HostReachabilityPolicy.ANY_HOST
+                                        : HostReachabilityPolicy.EVERY_HOST,
+                                decisions,
+                                nodeJournals -> findRebootRequiringRollback(nodeJournals)
+                                                .isPresent()
+                                        ? List.of()
+                                        : UnknownOutcomeAction.findAll(log.state(), nodeJournals),
+                                nodeJournals -> findRebootRequiringRollback(nodeJournals)
+                                        .map(this::rollBackAfterPause)
+                                        .orElseGet(() -> continueUnlessFileWasEdited(
+                                                () -> executeRemainingSteps(plan.get(), nodeJournals))));
+            }
+        };
+    }
+
+    private RunOutcome continueUnlessFileWasEdited(Supplier<RunOutcome> work) {
+        var edited = createEditedFileGuard().findEditedFiles(listAvailableHosts());
+        return edited.isEmpty() ? work.get() : new RunOutcome.NotStartedOutcome(edited);
+    }
+
+    private EditedFileGuard createEditedFileGuard() {
+        return new EditedFileGuard(fleet, claim, log, log.state().plan().orElseThrow());
+    }
+
+    private Set<String> listAvailableHosts() {
+        var hosts = new LinkedHashSet<>(fleet.nodes().keySet());
+        hosts.removeAll(locks.lockFailuresByHost().keySet());
+        return hosts;
+    }
+
+    /** Rolls back a run that an earlier process has left. If the run then pauses, its retry must know the edits. */
+    private RunOutcome rollBackAfterPause(StopCause cause) {
+        if (!endRequested && log.state().findLastCheckpoint().isPresent()) {
+            createEditedFileGuard().rememberEdits(listAvailableHosts());
+        }
+        return runRollback(cause);
+    }
+
+    /**
+     * Retries the steps after the last checkpoint. The new attempt is first recorded on the hosts, so that a process
+     * that takes over the run does not mistake old journal records for current ones.
+     */
+    private RunOutcome retryFromCheckpoint() {
+        int checkpoint = log.state().findLastCheckpoint().orElseThrow();
+        // The user may have rebooted a host to repair it, which is harmless while there is nothing to undo.
+        var failures = locks.acknowledgeReboots();
+        if (failures.isEmpty()) {
+            failures = locks.appendNoteOnAllHosts(
+                    RunProgressJournalEntries.formatStepStartEntry(checkpoint, claim.epoch()));
+        }
+        var plan = log.state().plan().orElseThrow();
+        if (!failures.isEmpty()) {
+            var failure = failures.getFirst();
+            return stopAtCheckpoint(
+                    new StopCause.HostLost(
+                            checkpoint,
+                            plan.steps().get(checkpoint).name(),
+                            failure.host(),
+                            failure.failure().summary()),
+                    checkpoint);
+        }
+        log.write(new RunEvent.RetryBegan(clock.instant(), claim.epoch()));
+        return executeRemainingSteps(plan, new NodeJournalReconciler(Map.of(), claim.epoch()));
+    }
+
+    private RunOutcome stopAtCheckpoint(StopCause cause, int checkpoint) {
+        boolean pauses = !endRequested && log.state().findStoppingCommand().isEmpty();
+        var keptSteps = log.state().plan().orElseThrow().steps().subList(0, checkpoint + 1);
+        RetainedPathArchiver.archive(keptSteps, fleet, claim, log.observer());
+        // Ignore failures to write the journal note. If no host has the note, a later controller only repeats the
+        // rollback.
+        var _ = locks.appendNoteOnAllHosts(
+                pauses ? RunProgressJournalEntries.PAUSED : RunProgressJournalEntries.PARTLY_APPLIED);
+        return RunOutcome.StoppedAtCheckpointOutcome.of(cause, log.state(), pauses);
+    }
+
+    /**
+     * Returns a cause for rolling back if a host has rebooted. Returns empty if the run can no longer be rolled back
+     * and must continue.
+     */
+    private Optional<StopCause> findRebootRequiringRollback(NodeJournalReconciler nodeJournals) {
+        if (log.state().phase() == RunState.RunPhase.COMMITTED) {
+            return Optional.empty();
+        }
+        var reboot = nodeJournals.findRebootedHost(log.state());
+        if (reboot.isPresent() && new RollbackPrecheck(fleet).canRollBack(log.state())) {
+            return reboot;
+        }
+        return Optional.empty();
+    }
+
+    /** Calls {@link #rollBack(StopCause, List)} without user decisions about actions with an unknown outcome. */
+    public RunOutcome rollBack(StopCause cause) {
+        return rollBack(cause, List.of());
+    }
+
+    /**
+     * Rolls back an unfinished run from its journal. A run that has reached a checkpoint is rolled back only to that
+     * checkpoint, and ends as partly applied.
+     *
+     * @throws IllegalStateException if the run is committed
+     */
+    public RunOutcome rollBack(StopCause cause, List<UnknownOutcomeAction.UserDecision> decisions) {
+        if (log.state().phase() == RunState.RunPhase.COMMITTED) {
+            throw new IllegalStateException("run " + claim.run() + " is committed and can only be resumed");
+        }
+        endRequested = true;
+        return runUnlessLockIsLost(() -> lockAndRollBack(cause, decisions));
+    }
+
+    /**
+     * Rolls back a run on hosts that were down while another run replaced the data on the remaining hosts. Files and
+     * data are restored, but services stay stopped because their cluster no longer exists.
+     */
+    public RunOutcome rollBackSupersededRun(StopCause cause) {
+        superseded = true;
+        return rollBack(cause);
+    }
+
+    private RunOutcome lockAndRollBack(StopCause cause, List<UnknownOutcomeAction.UserDecision> decisions) {
+        // A command with an unknown outcome is reported as unresolved unless the user has specified its outcome. All
+        // other actions are rolled back.
+        return runWithLocks(HostReachabilityPolicy.ANY_HOST, decisions, _ -> List.of(), _ -> rollBackAfterPause(cause));
+    }
+
+    private enum HostReachabilityPolicy {
+        EVERY_HOST,
+        /**
+         * The rollback can proceed if at least one host is reachable. The other hosts are reported as unresolved until
+         * they are reachable again.
+         */
+        ANY_HOST
+    }
+
+    private RunOutcome runWithLocks(
+            HostReachabilityPolicy required,
+            List<UnknownOutcomeAction.UserDecision> decisions,
+            Function<NodeJournalReconciler, List<UnknownOutcomeAction>> inDoubtActions,
+            Function<NodeJournalReconciler, RunOutcome> work) {
+        var lockResult = locks.acquire();
+        boolean hasEnoughHosts = lockResult.unavailable().isEmpty()
+                || (required == HostReachabilityPolicy.ANY_HOST
+                        && lockResult.unavailable().size() < fleet.nodes().size());
+        if (!lockResult.rejected().isEmpty() || !hasEnoughHosts) {
+            boolean canRollBack = lockResult.rejected().isEmpty()
+                    && lockResult.unavailable().size() < fleet.nodes().size();
+            return leaveRunUnfinished(new RunOutcome.NotStartedOutcome(
+                    canRollBack
+                            ? lockResult.unavailable().stream()
+                                    .map(this::addRollbackHint)
+                                    .toList()
+                            : lockResult.allFailures()));
+        }
+        var journals = locks.readJournals();
+        var newer = locks.findHostsWithNewerEpoch(journals);
+        if (newer.isEmpty()) {
+            newer = findConflictsWithLaterRuns(journals.keySet());
+        }
+        if (!newer.isEmpty()) {
+            locks.release();
+            return new RunOutcome.NotStartedOutcome(newer);
+        }
+        var nodeJournals = new NodeJournalReconciler(journals, log.state().attempt());
+        var ahead = findHostsAheadOfJournal(nodeJournals);
+        if (!ahead.isEmpty()) {
+            return leaveRunUnfinished(new RunOutcome.NotStartedOutcome(
+                    ahead.stream().map(locks::describeUnknownProgress).toList()));
+        }
+        nodeJournals.resolveInDoubtActions(log.state(), clock.instant()).forEach(log::write);
+        recordUserDecisions(decisions, nodeJournals);
+        var undecided = inDoubtActions.apply(nodeJournals);
+        var outcome =
+                undecided.isEmpty() ? work.apply(nodeJournals) : new RunOutcome.DecisionRequiredOutcome(undecided);
+        return outcome instanceof RunOutcome.NotStartedOutcome refusal
+                ? leaveRunUnfinished(refusal)
+                : finishRun(outcome);
+    }
+
+    private RunOutcome.UnresolvedAction addRollbackHint(RunOutcome.UnresolvedAction unavailable) {
+        return new RunOutcome.UnresolvedAction(
+                unavailable.host(),
+                unavailable.step(),
+                unavailable.action(),
+                OperationFailure.of(unavailable.failure().summary()
+                        + ". The run needs every host to continue. To roll back the other hosts instead, run "
+                        + SuggestedCommand.of("rollback", claim.run()).inBackticks()));
+    }
+
+    private List<String> findHostsAheadOfJournal(NodeJournalReconciler nodeJournals) {
+        return switch (log.state().phase()) {
+            case FORWARD, COMMITTING -> nodeJournals.findHostsAheadOf(log.state(), endRequested);
+            case BACKWARD, PAUSED -> nodeJournals.findHostsAheadOf(log.state(), true);
+            // A committed run goes only forward, and a host does not repeat an action that it has recorded.
+            case NEW, COMMITTED, ENDED -> List.of();
+        };
+    }
+
+    /** A committed run is exempt, because it releases its locks on purpose and has no other way to finish. */
+    private List<RunOutcome.UnresolvedAction> findConflictsWithLaterRuns(Set<String> hosts) {
+        var phase = log.state().phase();
+        var checked = new LinkedHashSet<>(hosts);
+        if (superseded) {
+            // The rollback changes only the hosts that were down. Such a host may have rejoined the cluster since.
+            checked.retainAll(PendingRollbackHostFinder.findHostsWithChanges(log.state()));
+        }
+        return phase == RunState.RunPhase.COMMITTED
+                ? List.of()
+                : new LaterRunGuard(fleet, claim.run(), log.state())
+                        .findConflicts(checked, endRequested || phase == RunState.RunPhase.BACKWARD);
+    }
+
+    /** Ends a process that refuses to continue a run. The run stays in the state in which the process found it. */
+    private RunOutcome leaveRunUnfinished(RunOutcome.NotStartedOutcome refusal) {
+        if (log.state().phase() == RunState.RunPhase.COMMITTED) {
+            locks.release();
+        }
+        return refusal;
+    }
+
+    private void recordUserDecisions(
+            List<UnknownOutcomeAction.UserDecision> decisions, NodeJournalReconciler nodeJournals) {
+        for (var inDoubt : UnknownOutcomeAction.findAll(log.state(), nodeJournals)) {
+            decisions.stream()
+                    .filter(inDoubt::isResolvedBy)
+                    .findFirst()
+                    .ifPresent(decision -> log.write(new RunEvent.InDoubtResolved(
+                            clock.instant(),
+                            inDoubt.step(),
+                            inDoubt.host(),
+                            inDoubt.index(),
+                            decision.done() ? ActionStatus.DONE : ActionStatus.NOT_STARTED,
+                            claim.owner())));
+        }
+    }
+
+    private RunOutcome executeRemainingSteps(RunPlan plan, NodeJournalReconciler nodeJournals) {
+        return switch (new PlanStepExecutor(
+                        fleet,
+                        log,
+                        clock,
+                        interrupt,
+                        claim,
+                        nodeJournals,
+                        operator,
+                        new EditedFileGuard(fleet, claim, log, plan),
+                        locks.lockFailuresByHost())
+                .run(plan)) {
+            case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) -> outcome;
+            case PlanStepExecutor.ExecutionResult.RollbackRequiredResult(var cause) -> runRollback(cause);
+        };
+    }
+
+    private RunOutcome runRollback(StopCause cause) {
+        if (log.state().phase() == RunState.RunPhase.PAUSED) {
+            return stopAtCheckpoint(cause, log.state().findLastCheckpoint().orElseThrow());
+        }
+        boolean wasCancelled = interrupt.requestedMode() != RunCancellationSignal.CancellationMode.NONE;
+        var began = new RunEvent.RollbackBegan(
+                clock.instant(),
+                cause,
+                new RollbackScopeFinder(fleet, log.state(), claim.run(), cause, wasCancelled).findScope());
+        var denied = log.state().phase() == RunState.RunPhase.BACKWARD
+                ? Optional.<String>empty()
+                : new RollbackPrecheck(fleet).findRollbackBlocker(log.state().applyEvent(began));
+        if (denied.isPresent()) {
+            return new RunOutcome.InterruptedOutcome(cause, denied);
+        }
+        // A host that was lost during the commit may have stored its commit record, which must no longer count.
+        boolean wasCommitting = log.state().phase() == RunState.RunPhase.COMMITTING;
+        log.write(began);
+        var stop = log.state().findStoppingCommand();
+        if (stop.isPresent()) {
+            // A takeover that finds this note on no host judges the commands again.
+            var _ = locks.appendNoteOnAllHosts(RunProgressJournalEntries.formatRollbackStopEntry(stop.get()));
+        }
+        // A host that returns later must learn of the rollback, even if the other hosts had nothing to undo.
+        if (wasCommitting
+                || !locks.lockFailuresByHost().isEmpty()
+                || log.state().undoableSteps().values().stream()
+                        .anyMatch(step -> RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles()))) {
+            // Ignore unreachable hosts here, because the rollback reports them.
+            var _ = locks.appendNoteOnAllHosts(ReconstructedJournal.ROLLBACK_NOTE);
+        }
+        var rollback = new RollbackRunner(fleet, log, clock, interrupt, claim, superseded);
+        var result = rollback.run(log.state(), locks.lockFailuresByHost());
+        var reconnectedHosts = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
+                ? Set.<String>of()
+                : locks.retryAcquire(result.unreachable());
+        // Remember which hosts responded during the first rollback attempt. The retry runs only on the hosts that have
+        // reconnected, and would wrongly report all other hosts as unreachable.
+        var reachable = new HashSet<>(result.unresolvedByHost().keySet());
+        reachable.removeAll(result.unreachable());
+        if (!reconnectedHosts.isEmpty()) {
+            new NodeJournalReconciler(
+                            locks.readJournals(reconnectedHosts), log.state().attempt())
+                    .resolveInDoubtActions(log.state(), clock.instant())
+                    .forEach(log::write);
+            result = rollback.run(log.state(), result.getUnresolvedExcluding(reconnectedHosts));
+        }
+        if (result.isComplete()) {
+            var checkpoint = log.state().findLastKeptStep();
+            return checkpoint.isPresent()
+                    ? stopAtCheckpoint(cause, checkpoint.get())
+                    : RunOutcome.RolledBackOutcome.of(cause, log.state());
+        }
+        var unreachable = new HashSet<>(result.unreachable());
+        unreachable.removeAll(reachable);
+        // A new run must also leave out the lost hosts that have nothing to undo.
+        unreachable.addAll(locks.lockFailuresByHost().keySet());
+        return interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
+                ? new RunOutcome.InterruptedOutcome(cause)
+                : new RunOutcome.ManualInterventionOutcome(cause, false, result.unresolvedActions(), unreachable);
+    }
+
+    private RunOutcome finishRun(RunOutcome outcome) {
+        var ending = switch (outcome) {
+            case RunOutcome.SuccessOutcome _ -> ExitState.SUCCEEDED;
+            case RunOutcome.RolledBackOutcome _, RunOutcome.NotStartedOutcome _ -> ExitState.ROLLED_BACK;
+            case RunOutcome.StoppedAtCheckpointOutcome stopped ->
+                stopped.paused() ? ExitState.PAUSED : ExitState.PARTLY_APPLIED;
+            case RunOutcome.ManualInterventionOutcome _, RunOutcome.DecisionRequiredOutcome _ -> ExitState.STUCK;
+            case RunOutcome.InterruptedOutcome _, RunOutcome.LockLostOutcome _ -> ExitState.INTERRUPTED;
+        };
+        log.write(new RunEvent.RunEnded(clock.instant(), ending));
+        if (ending == ExitState.SUCCEEDED) {
+            log.state()
+                    .plan()
+                    .ifPresent(plan -> RetainedPathArchiver.archive(plan.steps(), fleet, claim, log.observer()));
+        }
+        // An unfinished run keeps its host locks so that no other run can start. A committed run always releases them,
+        // because the hosts would otherwise stay locked permanently and block a new restore.
+        if (log.state().phase() == RunState.RunPhase.ENDED || log.state().phase() == RunState.RunPhase.COMMITTED) {
+            locks.release();
+        }
+        return outcome;
+    }
+}

@@ -1,0 +1,316 @@
+package dev.runbook.engine.runtime.execute;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.journal.HostPlanFile;
+import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
+import dev.runbook.engine.runtime.journal.JournalFile;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeJournal;
+import dev.runbook.engine.transport.NodeJournalEntry;
+import dev.runbook.engine.transport.NodeLockRequest;
+import dev.runbook.engine.transport.NodeSet;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/**
+ * Takes over a run when the journal of the machine that started it is unavailable. The run is reconstructed from the
+ * plan and the journal that each host stores.
+ */
+public final class RunOwnershipTransfer {
+    private static final String PLAN = "plan";
+
+    private RunOwnershipTransfer() {}
+
+    public sealed interface TakeoverResult {
+        /**
+         * This process now owns the run.
+         *
+         * @param events the reconstructed journal, followed by the start event of this process
+         * @param unreachable the hosts that are unreachable, and on which the previous process is therefore not locked
+         *     out
+         */
+        record SuccessfulTakeover(
+                List<RunEvent> events, NodeLockRequest claim, List<RunOutcome.UnresolvedAction> unreachable)
+                implements TakeoverResult {
+            public SuccessfulTakeover {
+                events = List.copyOf(events);
+                unreachable = List.copyOf(unreachable);
+            }
+        }
+
+        /** The takeover was rejected. Nothing was changed except for the run's locks. */
+        record RejectedTakeover(List<RunOutcome.UnresolvedAction> reasons) implements TakeoverResult {
+            public RejectedTakeover {
+                reasons = List.copyOf(reasons);
+            }
+        }
+    }
+
+    /** Returns the plan file for each host. The file is empty for a host that keeps no state between processes. */
+    static Function<String, NodeLockRequest.RunMetadataFile> splitPlan(
+            NodeSet fleet, RunEvent.RunBegan began, RunEvent.RunPlanned planned) {
+        var files = HostPlanFile.split(began, planned, listStoringHosts(fleet));
+        return host -> new NodeLockRequest.RunMetadataFile(
+                PLAN, files.getOrDefault(host, new HostPlanFile("")).text());
+    }
+
+    /** Returns the hosts that store a part of the plan. */
+    public static Set<String> listStoringHosts(NodeSet fleet) {
+        return fleet.nodes().keySet().stream()
+                .filter(host -> fleet.node(host).hasPersistentLockAndJournal())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the hex SHA-256 of the plan that a host stores for a run, or empty if the host has no plan. */
+    public static Optional<String> readStoredPlanDigest(NodeSet fleet, String host, String run)
+            throws NodeUnreachableException {
+        return readPlanFile(fleet.node(host), run).map(file -> file.computeSha256(host));
+    }
+
+    private static Optional<HostPlanFile> readPlanFile(Node node, String run) throws NodeUnreachableException {
+        // The stored plan is empty if the run failed to acquire its locks.
+        return node.readRunFile(run, PLAN).filter(kept -> !kept.isEmpty()).map(HostPlanFile::new);
+    }
+
+    /**
+     * Reads a run's start event and plan from a host. The plan has the content of only that host's actions. Returns
+     * empty if the host has no stored plan, in which case no action was executed there.
+     *
+     * @throws IOException if the stored plan is corrupt
+     */
+    public static Optional<StoredPlan> readStoredPlan(Node node, String run)
+            throws NodeUnreachableException, IOException {
+        return joinPlanFiles(readPlanFile(node, run).stream().toList(), run);
+    }
+
+    /**
+     * Reads each part of a plan from its own host. Leaves out the hosts that are unreachable or store another plan, and
+     * returns empty if no host remains.
+     *
+     * @throws IOException if the stored plan is corrupt
+     */
+    public static Optional<StoredPlan> collectStoredPlan(NodeSet fleet, String run, String sha256) throws IOException {
+        var files = readPlanFiles(fleet, run);
+        files.entrySet()
+                .removeIf(file -> !file.getValue().computeSha256(file.getKey()).equals(sha256));
+        return joinPlanFiles(List.copyOf(files.values()), run);
+    }
+
+    private static Optional<StoredPlan> joinPlanFiles(List<HostPlanFile> files, String run) throws IOException {
+        if (files.isEmpty()) {
+            return Optional.empty();
+        }
+        var stored = HostPlanFile.join(files);
+        if (!stored.began().run().equals(run)) {
+            throw new IOException("the plan file on the host belongs to another run");
+        }
+        return Optional.of(stored);
+    }
+
+    /**
+     * Returns whether the run is committed, or empty if the journals of the reachable hosts are inconclusive. Does not
+     * interfere with the process that executes the run.
+     */
+    public static Optional<Boolean> isCommitted(NodeSet fleet, StoredPlan storedPlan, Clock clock) {
+        var began = storedPlan.began();
+        var journals =
+                new RunLockManager(fleet, new NodeLockRequest(began.run(), 1, "", clock.instant())).readJournals();
+        return switch (new ReconstructedJournal(
+                        storedPlan.planned().plan(), listHostsWithJournal(fleet, storedPlan), journals, clock.instant())
+                .determineCommitStatus()) {
+            case YES -> Optional.of(true);
+            case NO, BEGUN -> journals.isEmpty() ? Optional.empty() : Optional.of(false);
+            case UNKNOWN -> Optional.empty();
+        };
+    }
+
+    /** Returns whether a run has stopped the member on a host, and has neither undone that nor been committed. */
+    public static boolean hasInterruptedMember(RunPlan plan, String host, NodeJournal journal) {
+        var current = RunProgressJournalEntries.dropEarlierAttempts(journal);
+        return !hasCommitRecord(journal)
+                && plan.steps().stream()
+                        .filter(step -> step.roles().contains(StepExecutionRole.STOPS_MEMBERS))
+                        .anyMatch(step -> IntStream.range(
+                                        0, step.actionsOn(host).size())
+                                .filter(index -> step.actionsOn(host).get(index).hasEffectToUndo())
+                                .anyMatch(index -> NodeJournalReconciler.isInEffect(
+                                        step.actionsOn(host), index, step.index(), current)));
+    }
+
+    /** Returns whether a host's journal shows that a rollback began there. */
+    public static boolean hasRollbackStarted(NodeJournal journal) {
+        return ReconstructedJournal.containsRollbackStart(RunProgressJournalEntries.dropEarlierAttempts(journal));
+    }
+
+    /** Returns how a run has ended, if a host's journal shows it. The journal does not record a success. */
+    public static Optional<RunEvent.ExitState> findEnding(NodeJournal journal, String run) {
+        if (journal.hasEntryWithText(RunProgressJournalEntries.PARTLY_APPLIED)) {
+            return Optional.of(RunEvent.ExitState.PARTLY_APPLIED);
+        }
+        boolean isLocked =
+                journal.holder().filter(claim -> claim.run().equals(run)).isPresent();
+        return !isLocked && hasRollbackStarted(journal)
+                ? Optional.of(RunEvent.ExitState.ROLLED_BACK)
+                : Optional.empty();
+    }
+
+    /** Returns whether a host's journal contains the run's commit record, and neither its revocation nor a rollback. */
+    public static boolean hasCommitRecord(NodeJournal journal) {
+        return ReconstructedJournal.containsCommit(RunProgressJournalEntries.dropEarlierAttempts(journal))
+                && !hasRollbackStarted(journal);
+    }
+
+    /** Locks out the run's previous process on every reachable host, and reconstructs its journal from the hosts. */
+    public static TakeoverResult takeOver(NodeSet fleet, StoredPlan storedPlan, String owner, Clock clock) {
+        var run = storedPlan.began().run();
+        var since = clock.instant();
+        var copies = readPlanDigests(fleet, run);
+        var mismatches = findPlanMismatches(copies, storedPlan);
+        if (!mismatches.isEmpty()) {
+            return new TakeoverResult.RejectedTakeover(mismatches);
+        }
+        var before = new RunLockManager(fleet, new NodeLockRequest(run, 1, owner, since)).readJournals();
+        var claim = new NodeLockRequest(run, 1 + findHighestEpoch(storedPlan, before), owner, since);
+        var locks = new RunLockManager(fleet, claim);
+        var lockResult = locks.acquire();
+        if (!lockResult.rejected().isEmpty() || before.isEmpty()) {
+            return new TakeoverResult.RejectedTakeover(lockResult.allFailures());
+        }
+        // Read the host journals again, because the previous process may have been active until it lost its locks.
+        var journals = locks.readJournals();
+        var rebuilt = new ReconstructedJournal(
+                storedPlan.planned().plan(), listHostsWithJournal(fleet, storedPlan), journals, since);
+        if (rebuilt.determineCommitStatus() == ReconstructedJournal.CommitStatus.UNKNOWN) {
+            return new TakeoverResult.RejectedTakeover(lockResult.unavailable().stream()
+                    .map(RunOwnershipTransfer::describeUnknownCommitStatus)
+                    .toList());
+        }
+        var contradictions = copies.keySet().stream()
+                .flatMap(host ->
+                        rebuilt.findContradiction(host).map(reason -> createTamperingFailure(host, reason)).stream())
+                .toList();
+        if (!contradictions.isEmpty()) {
+            return new TakeoverResult.RejectedTakeover(contradictions);
+        }
+        var events = new ArrayList<RunEvent>(List.of(storedPlan.began(), storedPlan.planned()));
+        events.addAll(rebuilt.reconstructEvents());
+        var state = JournalFile.replayEvents(events);
+        events.addAll(new NodeJournalReconciler(journals, state.attempt()).resolveInDoubtActions(state, since));
+        var end = rebuilt.findRunEndEventAtCheckpoint();
+        if (end.isPresent() && state.cause().isPresent()) {
+            // No rollback follows that would judge the commands without an undo, and the result must name them.
+            var cause = state.cause().get();
+            new RollbackScopeFinder(fleet, JournalFile.replayEvents(events), run, cause, /* wasCancelled= */ false)
+                    .findScope()
+                    .filter(scope -> scope.stopStep().equals(state.findStoppingCommand()))
+                    .ifPresent(scope -> events.add(new RunEvent.RollbackBegan(since, cause, Optional.of(scope))));
+        }
+        end.ifPresent(events::add);
+        events.add(createResumeEvent(storedPlan.began(), claim, clock));
+        return new TakeoverResult.SuccessfulTakeover(events, claim, lockResult.unavailable());
+    }
+
+    /** Creates the journal event that records that a new process is continuing an existing run. */
+    public static RunEvent.RunBegan createResumeEvent(RunEvent.RunBegan began, NodeLockRequest claim, Clock clock) {
+        return new RunEvent.RunBegan(
+                clock.instant(),
+                began.run(),
+                began.runbook(),
+                began.hosts(),
+                claim.epoch(),
+                began.call(),
+                Optional.of(claim.owner()));
+    }
+
+    private static List<String> listHostsWithJournal(NodeSet fleet, StoredPlan storedPlan) {
+        return storedPlan.began().hosts().stream()
+                .filter(host -> fleet.node(host).hasPersistentLockAndJournal())
+                .toList();
+    }
+
+    private static long findHighestEpoch(StoredPlan storedPlan, Map<String, NodeJournal> journals) {
+        var run = storedPlan.began().run();
+        var held = journals.values().stream()
+                .flatMap(journal -> journal.holder().stream())
+                .filter(holder -> holder.run().equals(run))
+                .mapToLong(NodeLockRequest::epoch);
+        var written = journals.values().stream()
+                .flatMap(journal -> journal.records().stream())
+                .mapToLong(NodeJournalEntry::epoch);
+        return LongStream.concat(
+                        LongStream.concat(held, written),
+                        LongStream.of(storedPlan.began().epoch()))
+                .max()
+                .orElseThrow();
+    }
+
+    /** Returns a failure for each reachable host that stores a different plan. Changes nothing. */
+    public static List<RunOutcome.UnresolvedAction> findPlanMismatches(NodeSet fleet, StoredPlan storedPlan) {
+        return findPlanMismatches(readPlanDigests(fleet, storedPlan.began().run()), storedPlan);
+    }
+
+    private static List<RunOutcome.UnresolvedAction> findPlanMismatches(
+            Map<String, String> digests, StoredPlan storedPlan) {
+        return digests.keySet().stream()
+                .filter(host -> !storedPlan.sha256().equals(digests.get(host)))
+                .map(host -> createTamperingFailure(
+                        host,
+                        "the plan stored on this host differs from the plan on the host specified with --from-node"))
+                .toList();
+    }
+
+    /** Returns the SHA-256 of the stored plan for each reachable host that has a plan. */
+    private static Map<String, String> readPlanDigests(NodeSet fleet, String run) {
+        var digests = new LinkedHashMap<String, String>();
+        readPlanFiles(fleet, run).forEach((host, file) -> digests.put(host, file.computeSha256(host)));
+        return digests;
+    }
+
+    private static Map<String, HostPlanFile> readPlanFiles(NodeSet fleet, String run) {
+        return ReachableHosts.query(fleet.nodes().keySet(), host -> readPlanFile(fleet.node(host), run));
+    }
+
+    private static RunOutcome.UnresolvedAction createTamperingFailure(String host, String reason) {
+        return new RunOutcome.UnresolvedAction(
+                host,
+                "takeover",
+                "confirm what the other hosts have stored",
+                OperationFailure.of(
+                        reason + ". The files of the run were damaged or changed on one of the hosts. Continue the run"
+                                + " on the machine that started it. If that is impossible, find the host with the"
+                                + " changed files, disconnect it, and use --from-node with another host"));
+    }
+
+    private static RunOutcome.UnresolvedAction describeUnknownCommitStatus(RunOutcome.UnresolvedAction unreachable) {
+        return new RunOutcome.UnresolvedAction(
+                unreachable.host(),
+                "commit",
+                "determine whether the run is committed",
+                OperationFailure.of("all other hosts have the commit record, but this host is unreachable: "
+                        + unreachable.failure().summary()
+                        + ". Bring the host back online to determine whether the run must be continued or"
+                        + " rolled back. If the host is lost for good, "
+                        + SuggestedCommand.of("unlock").withInventory().inBackticks()
+                        + " gives up the run: its changes stay, and the steps after the commit do not run"));
+    }
+
+    /** Releases the locks that a finished run may have left, and returns the hosts that may still be locked. */
+    public static List<RunOutcome.UnresolvedAction> releaseLocks(NodeSet fleet, NodeLockRequest ended) {
+        return new RunLockManager(fleet, ended).releaseLeftoverLocks();
+    }
+}

@@ -1,0 +1,108 @@
+package dev.runbook.engine.runtime.execute;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.StepState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Selects the checks that run again after a pause, because a check is valid only for the moment in which it ran. A
+ * pause is the time before a resume, the wait for an answer to a prompt, or the wait for a lost connection.
+ *
+ * <p>A check is not repeated if the run has made a change since the check passed, because that change may be the reason
+ * why the check no longer holds. For example, a stopped member is not healthy. The exception is a check that a service
+ * can be stopped safely, which also passes once the service is down.
+ */
+final class StaleCheckFinder {
+    private StaleCheckFinder() {}
+
+    /** Returns the finished steps that consist of checks and must run again before the run continues, in order. */
+    static List<RunPlan.Step> findStaleSteps(RunPlan plan, RunState state) {
+        if (plan.steps().stream()
+                .filter(step -> !state.finished().contains(step.index()))
+                .noneMatch(step ->
+                        step.commits() || listNormalActions(step).stream().anyMatch(Action::changesHostState))) {
+            return List.of();
+        }
+        var stale = new ArrayList<RunPlan.Step>();
+        boolean hasChangedFiles = false;
+        boolean hasAssertion = false;
+        for (var step : plan.steps().reversed()) {
+            var actions = listNormalActions(step);
+            var started = state.steps().get(step.index());
+            boolean isFinished = state.finished().contains(step.index());
+            if (step.commits() && isFinished) {
+                break;
+            }
+            if (started != null && hasBegunChange(started)) {
+                // A step that edits a file which a running service depends on also has health checks.
+                if (!actions.stream().allMatch(each -> each.changesOnlyPaths() || each.isTransfer())) {
+                    break;
+                }
+                hasChangedFiles = true;
+            } else if (isFinished
+                    && isCheckStep(step, actions)
+                    && (!hasChangedFiles || step.roles().contains(StepExecutionRole.VERIFIES_CLUSTER))
+                    // A result that no earlier assertion reads is a measurement for later steps, and must not change.
+                    && (hasAssertion || actions.stream().noneMatch(StaleCheckFinder::storesResult))) {
+                hasAssertion |= actions.stream()
+                        .anyMatch(each -> each.hasEffect(Effect.ReadsCommandResults.class)
+                                && !each.hasEffect(Effect.RunsCommand.class));
+                stale.addFirst(step);
+            }
+        }
+        return stale;
+    }
+
+    /**
+     * Returns the indexes of the checks of an unfinished step that must run again on a host.
+     *
+     * @param next the index of the host's first remaining action, or the number of its actions if none remains
+     */
+    static List<Integer> findStaleActions(StepState step, String host, int next) {
+        var actions = step.actionsOn(host);
+        boolean hasBegunChange = hasBegunChange(step);
+        boolean hasRemainingChange =
+                actions.subList(next, actions.size()).stream().anyMatch(StaleCheckFinder::isChange);
+        return IntStream.range(0, next)
+                .filter(index -> actions.get(index).direction().appliesToNormalRun()
+                        && actions.get(index).isRepeatableCheck())
+                .filter(index -> actions.get(index)
+                        .streamEffects(Effect.WaitsFor.class)
+                        .anyMatch(wait -> !hasBegunChange
+                                || (hasRemainingChange && wait.probe().isRollbackPrecondition())))
+                .boxed()
+                .toList();
+    }
+
+    private static boolean isCheckStep(RunPlan.Step step, List<Action> actions) {
+        return !actions.isEmpty()
+                && actions.stream().allMatch(Action::isRepeatableCheck)
+                && !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE);
+    }
+
+    private static boolean storesResult(Action action) {
+        return action.streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::storesResult);
+    }
+
+    private static boolean hasBegunChange(StepState step) {
+        return step.actions().keySet().stream()
+                .anyMatch(host -> step.hasAction(host, (action, status) -> isChange(action) && status.hasEverBegun()));
+    }
+
+    static boolean isChange(Action action) {
+        return action.changesHostState() && action.direction().appliesToNormalRun();
+    }
+
+    private static List<Action> listNormalActions(RunPlan.Step step) {
+        return step.actions().values().stream()
+                .flatMap(List::stream)
+                .filter(action -> action.direction().appliesToNormalRun())
+                .toList();
+    }
+}

@@ -1,0 +1,221 @@
+package dev.runbook.engine.runtime.execute;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
+import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.api.action.UnitActivation;
+import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.engine.runtime.journal.RevertPathAction;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.StepState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The undo actions that one step requires on one host according to the journal, in reverse order of execution.
+ *
+ * @param undos the undo actions that can run automatically
+ * @param irreversible the earlier action that cannot be undone automatically, if any
+ */
+record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> irreversible) {
+    StepRollbackActions {
+        undos = List.copyOf(undos);
+    }
+
+    /**
+     * A single undo action.
+     *
+     * @param index the index of the action that it undoes
+     * @param number the sequence number, which is stable across retries because a host uses it to identify the command
+     * @param isDeferredRestart whether the action is part of a restart that follows the undo of a file change
+     */
+    record UndoAction(int index, int number, Action action, boolean isDeferredRestart) {
+        /** Returns whether the action restarts or reloads a service with its current files, or waits for such a restart. */
+        boolean activatesService() {
+            return !isPrecondition() && (isDeferredRestart || action instanceof SystemdUnitAction.RestoreUnitState);
+        }
+
+        /** Returns the action to send. A new directory may hold the results of a command without an undo. */
+        Action adaptTo(RunState state) {
+            return state.rollbackScope().isPresent() && action instanceof FileAction.RestorePath restore
+                    ? new FileAction.RestorePath(restore.path(), Optional.of(true))
+                    : action;
+        }
+
+        /** Returns whether this action is a safety check that must pass before the other undo actions run. */
+        boolean isPrecondition() {
+            return streamProbes(action).anyMatch(Probe::isRollbackPrecondition);
+        }
+
+        /**
+         * Returns whether hosts must perform this action one at a time. Hosts start stopped units together, because the
+         * members of a cluster may wait for each other.
+         */
+        boolean isRolling() {
+            boolean onlyStarts = action instanceof SystemdUnitAction.RestoreUnitState restore
+                    && (restore.activation().kind() == UnitActivation.Kind.START
+                            || restore.activation().kind() == UnitActivation.Kind.NONE);
+            return isPrecondition() || (isDeferredRestart && action.hasEffectToUndo() && !onlyStarts);
+        }
+
+        /** Returns whether this action starts or restarts a service, or waits for a condition that requires a running service. */
+        boolean startsOrAwaitsService() {
+            return isDeferredRestart
+                    || action.hasEffect(Effect.StartsService.class)
+                    || action.hasEffect(Effect.RestartsService.class)
+                    || (action instanceof SystemdUnitAction.RestoreUnitState restore
+                            && !restore.activation().equals(UnitActivation.NONE))
+                    || streamProbes(action).anyMatch(probe -> !probe.waitsForServiceToStop());
+        }
+    }
+
+    record IrreversibleAction(Action action, String reason) {}
+
+    private static Stream<Probe> streamProbes(Action action) {
+        return action.streamEffects(Effect.WaitsFor.class).map(Effect.WaitsFor::probe);
+    }
+
+    /** Returns the conditions that must hold before the step is undone on the host. */
+    List<Probe> listPreconditions() {
+        return undos.stream()
+                .flatMap(undo -> streamProbes(undo.action()))
+                .filter(Probe::isRollbackPrecondition)
+                .toList();
+    }
+
+    /** Returns the action that tidies up what the path actions of the given steps have retained on a host, if they have any. */
+    static Optional<Action> findArchiveAction(List<RunPlan.Step> steps, String host) {
+        var records = steps.stream()
+                .flatMap(step -> IntStream.range(0, step.actionsOn(host).size())
+                        .filter(index -> step.actionsOn(host).get(index) instanceof PathAction
+                                || step.actionsOn(host).get(index) instanceof RevertPathAction)
+                        .mapToObj(index -> ActionSequenceNumbers.nameRecord(step.index(), index)))
+                .toList();
+        return records.isEmpty() ? Optional.empty() : Optional.of(new FileAction.ArchiveRetainedPaths(records));
+    }
+
+    boolean hasAnythingToUndo() {
+        return !undos.isEmpty() || irreversible.isPresent();
+    }
+
+    static StepRollbackActions of(StepState step, String host) {
+        var undos = new ArrayList<UndoAction>();
+        var actions = step.actionsOn(host);
+        for (int index = actions.size() - 1; index >= 0; index--) {
+            if (!needsUndo(step, host, index)) {
+                continue;
+            }
+            if (actions.get(index).rollbackStrategy() instanceof RollbackStrategy.UnsupportedRollback(var reason)) {
+                return new StepRollbackActions(undos, Optional.of(new IrreversibleAction(actions.get(index), reason)));
+            }
+            int actionIndex = index;
+            listAllPossibleUndoActions(actions).stream()
+                    .filter(item -> item.index() == actionIndex && !item.isPrecondition())
+                    .forEach(undos::add);
+        }
+        if (!undos.isEmpty()) {
+            listAllPossibleUndoActions(actions).stream()
+                    .filter(UndoAction::isPrecondition)
+                    .filter(item -> !item.isDeferredRestart() || needsUndo(step, host, item.index()))
+                    .forEach(undos::addFirst);
+        }
+        return new StepRollbackActions(undos, Optional.empty());
+    }
+
+    /** Returns descriptions of the changes that remain after the run is rolled back. */
+    static List<String> findRemainingChanges(RunState state) {
+        var remains = new ArrayList<String>();
+        state.rollbackScope().ifPresent(scope -> remains.addAll(new RollbackScopeDescriber(state).describe(scope)));
+        state.undoableSteps()
+                .values()
+                .forEach(step -> step.actions().forEach((host, actions) -> {
+                    for (int index = 0; index < actions.size(); index++) {
+                        if (changesOtherSystem(actions.get(index))
+                                && step.status(host, index).hasBegun()) {
+                            remains.add("a request has no undo, so any changes on the server remain: "
+                                    + actions.get(index).describe());
+                        }
+                        boolean isDescribed = state.rollbackScope().isPresent()
+                                && actions.get(index).hasEffect(Effect.HasNoUndo.class);
+                        if (actions.get(index).rollbackStrategy()
+                                        instanceof RollbackStrategy.PermanentChange(var difference)
+                                && !isDescribed) {
+                            switch (step.status(host, index)) {
+                                case DONE -> remains.add(difference);
+                                case FAILED, IN_DOUBT ->
+                                    remains.add("an action did not complete, so the following change may have been made"
+                                            + " and cannot be rolled back: "
+                                            + difference);
+                                case ALREADY_DONE, NOT_STARTED, UNDONE -> {}
+                            }
+                        }
+                    }
+                }));
+        // Report a change only once, even if it remains on several hosts.
+        return remains.stream().distinct().toList();
+    }
+
+    /** Returns whether the action is a request, such as a POST, that changes a server but not its own host. */
+    private static boolean changesOtherSystem(Action action) {
+        return action.hasEffect(Effect.RunsCommand.class) && !action.changesHostState() && !action.isObservation();
+    }
+
+    /** Returns every undo action that the given actions could require, in execution order. */
+    static List<UndoAction> listAllPossibleUndoActions(List<Action> actions) {
+        var undos = new ArrayList<UndoAction>();
+        for (int index = actions.size() - 1; index >= 0; index--) {
+            if (actions.get(index).rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var by)) {
+                for (var undo : by) {
+                    undos.add(new UndoAction(
+                            index, undos.size(), undo, actions.get(index).hasEffect(Effect.RepeatsRestart.class)));
+                }
+            }
+        }
+        return undos;
+    }
+
+    private static boolean needsUndo(StepState step, String host, int index) {
+        return switch (step.status(host, index)) {
+            case ALREADY_DONE, NOT_STARTED -> false;
+            case UNDONE -> hasUnitFailedToStart(step, host, index);
+            case DONE, FAILED, IN_DOUBT ->
+                step.actionsOn(host).get(index).hasEffectToUndo()
+                        || step.actionsOn(host).get(index).hasEffect(Effect.RepeatsRestart.class)
+                        || hasLaterActionChangedHost(step, host, index);
+        };
+    }
+
+    /**
+     * Returns whether an earlier rollback attempt started a unit that never became active. Such a unit is started
+     * again, because the problem may have been fixed since.
+     */
+    private static boolean hasUnitFailedToStart(StepState step, String host, int index) {
+        var actions = step.actionsOn(host);
+        return index > 0
+                && actions.get(index) instanceof SystemdUnitAction.StopUnit stopped
+                && stopped.direction().appliesToNormalRun()
+                && actions.get(index - 1)
+                        instanceof WaitForProbeAction(Probe.SystemdUnitActiveProbe(var awaited), var _, var _)
+                && awaited.equals(stopped.unit())
+                && needsUndo(step, host, index - 1);
+    }
+
+    /**
+     * Returns whether a later action in the same step changed the host. If not, there is nothing to revert, and the
+     * rollback must skip its wait. The awaited condition may never have been true.
+     */
+    private static boolean hasLaterActionChangedHost(StepState step, String host, int index) {
+        var actions = step.actionsOn(host);
+        return IntStream.range(index + 1, actions.size())
+                .anyMatch(later -> step.status(host, later).hasEverBegun()
+                        && actions.get(later).hasEffectToUndo());
+    }
+}

@@ -1,0 +1,154 @@
+package dev.runbook.engine.runtime.facts;
+
+import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.PluginQuery;
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.facts.LoginFacts;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.FactRequest;
+import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.language.inventory.SecretResolver;
+import dev.runbook.engine.transport.LoginRejectedException;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeSet;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Gathers facts concurrently from all hosts that a runbook targets. */
+public final class FactCollector {
+    /** The error code for a host that is up but stops responding to some queries. */
+    public static final String HOST_HANGS = "host-not-responding";
+
+    /** The error code for a host that is up but rejects the SSH login. */
+    public static final String LOGIN_REFUSED = "login-refused";
+
+    private FactCollector() {}
+
+    /** The facts of the reachable hosts, and an error for each other host. */
+    public record Result(Facts facts, List<Problem> unreachable) {}
+
+    private sealed interface HostResult {
+        record ReachableHost(LoginFacts facts) implements HostResult {}
+
+        record UnreachableHost(Problem problem) implements HostResult {}
+    }
+
+    /** Gathers the facts. {@code onHostFinished} runs on a host's thread once the host has responded or failed. */
+    public static Result collectFacts(
+            NodeSet fleet,
+            Map<String, List<String>> groups,
+            Clock clock,
+            List<FactGatherer> gatherers,
+            Consumer<String> onHostFinished) {
+        var logins = new LinkedHashMap<String, LoginFacts>();
+        var problems = new ArrayList<Problem>();
+        NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
+                    var node = fleet.node(host);
+                    // The controller may also be an inventory host, whose services must not be counted twice.
+                    var result = collectFromHost(
+                            host, node, clock, node.hasPersistentLockAndJournal() ? gatherers : List.of());
+                    onHostFinished.accept(host);
+                    return result;
+                })
+                .forEach((host, result) -> {
+                    switch (result) {
+                        case HostResult.ReachableHost(var login) -> logins.put(host, login);
+                        case HostResult.UnreachableHost(var problem) -> problems.add(problem);
+                    }
+                });
+        var facts = new Facts(logins, groups);
+        for (var gatherer : gatherers) {
+            facts = facts.with(gatherer.finish(facts));
+        }
+        return new Result(facts, problems);
+    }
+
+    /** Gathers the same types of facts as in {@code earlier} again, without answering the requests of steps. */
+    public static Result collectAgain(
+            Catalog catalog, NodeSet fleet, Facts earlier, Clock clock, Consumer<String> onHostFinished) {
+        var gatherers = catalog.extensions(FactProvider.class).stream()
+                .filter(provider -> earlier.find(provider.type()).isPresent())
+                .map(provider -> provider.createGathererForComparison(fleet, earlier))
+                .toList();
+        return collectFacts(fleet, earlier.groups(), clock, gatherers, onHostFinished);
+    }
+
+    /** Returns the facts with the answers to the steps' requests added. */
+    public static Facts addRequestedFacts(
+            Facts gathered,
+            List<FactProvider.HostFactRequest> requests,
+            List<FactProvider> providers,
+            FactProvider.FactSources sources,
+            SecretResolver secrets)
+            throws FactProvider.UnfulfilledRequestException {
+        var paths = new HashMap<String, List<FactRequest.PathRequest>>();
+        var units = new HashMap<String, List<String>>();
+        var queries = new HashMap<String, List<PluginQuery>>();
+        for (var each : requests) {
+            switch (each.request()) {
+                case FactRequest.PathRequest path ->
+                    paths.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(path);
+                case FactRequest.UnitRequest(var unit) ->
+                    units.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(unit);
+                case FactRequest.QueryRequest(var query) ->
+                    queries.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(query);
+                case FactRequest.PluginRequest _ -> {}
+                case FactRequest.OtherHostRequest _ ->
+                    throw new IllegalArgumentException("requests for other hosts cannot be nested");
+            }
+        }
+        var facts = PathFactCollector.addPathFacts(gathered, sources.fleet(), paths);
+        facts = UnitFactCollector.addUnitFacts(facts, sources.fleet(), units);
+        facts = QueryFactCollector.addResults(facts, sources.fleet(), queries, secrets);
+        for (var provider : providers) {
+            facts = provider.gatherRequested(facts, requests, sources);
+        }
+        return facts;
+    }
+
+    private static HostResult collectFromHost(String host, Node node, Clock clock, List<FactGatherer> gatherers) {
+        LoginFacts login;
+        try {
+            login = collectLoginFacts(node, clock);
+        } catch (NodeUnreachableException e) {
+            var code = e instanceof LoginRejectedException refused && refused.isRejectedByTargetHost()
+                    ? LOGIN_REFUSED
+                    : "unreachable";
+            return new HostResult.UnreachableHost(
+                    Problem.onHost(host, code, e.formatMessageWithoutHost(host), e.advice()));
+        }
+        for (var gatherer : gatherers) {
+            try {
+                gatherer.gatherFromHost(node, login);
+            } catch (NodeUnreachableException e) {
+                return new HostResult.UnreachableHost(Problem.onHost(
+                        host,
+                        HOST_HANGS,
+                        "the login worked, but some queries did not complete: " + e.formatMessageWithoutHost(host),
+                        gatherer.adviseOnHangingHost()));
+            }
+        }
+        return new HostResult.ReachableHost(login);
+    }
+
+    /** Queries the identity of the login user and the host's clock in one round trip. */
+    public static LoginFacts collectLoginFacts(Node node, Clock clock) throws NodeUnreachableException {
+        var host = new CachingHostQueryClient(node);
+        var before = clock.instant();
+        // Query the host's clock separately, because time spent on other queries would hide clock skew.
+        host.query(List.of(new HostQuery.HostIdentityQuery()));
+        var after = clock.instant();
+        var identity = host.getResult(new HostQuery.HostIdentityQuery(), HostQueryResult.NodeIdentity.class)
+                .orElseThrow(() -> new NodeUnreachableException(
+                        "the host did not report the user ID of the login user",
+                        "check the login shell of the user that runbook logs in as"));
+        return new LoginFacts(node.name(), identity, identity.computeClockSkew(before, after));
+    }
+}

@@ -1,0 +1,305 @@
+package dev.runbook.engine.runtime.journal;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.StoredName;
+import dev.runbook.api.step.StepExecutionRole;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** A record in a run's journal. The intent to execute an action is always written before the action is executed. */
+public sealed interface RunEvent {
+    /**
+     * The journal format that this version reads and writes. Increment it when a stored name is removed or changes its
+     * meaning. The first record has the number in its {@code format} field.
+     */
+    int FORMAT = 4;
+
+    Instant at();
+
+    /**
+     * Records the start of a run.
+     *
+     * @param format the journal format, see {@link #FORMAT}
+     * @param call the arguments that a later command needs to reach the same hosts, without secrets
+     * @param epoch the fencing token, which starts at 1 and increases each time another process takes over the run
+     * @param controller the user and machine that execute the run
+     */
+    @StoredName("run.began")
+    record RunBegan(
+            Instant at,
+            int format,
+            String run,
+            String runbook,
+            List<String> hosts,
+            long epoch,
+            RunInvocation call,
+            Optional<String> controller)
+            implements RunEvent {
+        public RunBegan(
+                Instant at,
+                String run,
+                String runbook,
+                List<String> hosts,
+                long epoch,
+                RunInvocation call,
+                Optional<String> controller) {
+            this(at, FORMAT, run, runbook, hosts, epoch, call, controller);
+        }
+
+        public RunBegan {
+            hosts = List.copyOf(hosts);
+        }
+
+        public RunBegan withCall(RunInvocation other) {
+            return new RunBegan(at, format, run, runbook, hosts, epoch, other, controller);
+        }
+    }
+
+    /**
+     * The arguments with which the run was invoked.
+     *
+     * @param inputs the inputs by name, excluding secret inputs
+     * @param runbookSha256 the hex SHA-256 of the runbook file, or empty if it was not computed
+     * @param includedSha256 the hex SHA-256 of each file that the runbook includes, by absolute path
+     * @param inventorySha256 the SHA-256 of the concatenated inventory files, or empty if it was not computed, as for a
+     *     directory
+     */
+    record RunInvocation(
+            String runbookFile,
+            List<String> inventories,
+            Map<String, String> inputs,
+            String artifacts,
+            Optional<String> runbookSha256,
+            Map<String, String> includedSha256,
+            Optional<String> inventorySha256,
+            Optional<SupplementaryPlanData> supplement) {
+        public RunInvocation(
+                String runbookFile,
+                List<String> inventories,
+                Map<String, String> inputs,
+                String artifacts,
+                Optional<String> runbookSha256,
+                Map<String, String> includedSha256,
+                Optional<String> inventorySha256) {
+            this(
+                    runbookFile,
+                    inventories,
+                    inputs,
+                    artifacts,
+                    runbookSha256,
+                    includedSha256,
+                    inventorySha256,
+                    Optional.empty());
+        }
+
+        public RunInvocation(
+                String runbookFile, List<String> inventories, Map<String, String> inputs, String artifacts) {
+            this(runbookFile, inventories, inputs, artifacts, Optional.empty(), Map.of(), Optional.empty());
+        }
+
+        public RunInvocation {
+            inventories = List.copyOf(inventories);
+            inputs = Map.copyOf(inputs);
+            includedSha256 = Collections.unmodifiableMap(new TreeMap<>(includedSha256));
+        }
+
+        /** Returns the SHA-256 hashes of the runbook and its included files, keyed by path, with the runbook first. */
+        public Map<String, String> listRunbookHashes() {
+            var hashes = new LinkedHashMap<String, String>();
+            runbookSha256.ifPresent(hash -> hashes.put(runbookFile, hash));
+            hashes.putAll(includedSha256);
+            return hashes;
+        }
+
+        public RunInvocation withSupplementaryPlanData(SupplementaryPlanData other) {
+            return new RunInvocation(
+                    runbookFile,
+                    inventories,
+                    inputs,
+                    artifacts,
+                    runbookSha256,
+                    includedSha256,
+                    inventorySha256,
+                    Optional.of(other).filter(Predicate.not(SupplementaryPlanData.NONE::equals)));
+        }
+
+        public SupplementaryPlanData supplementaryPlanDataOrEmpty() {
+            return supplement.orElse(SupplementaryPlanData.NONE);
+        }
+    }
+
+    /**
+     * Records the plan, so that another process can resume the run.
+     *
+     * @param missing present if the plan was read from the hosts, and some of them did not provide their parts
+     */
+    @StoredName("run.planned")
+    record RunPlanned(Instant at, RunPlan plan, Optional<PlanReview> review, Optional<MissingPlanParts> missing)
+            implements RunEvent {
+        public RunPlanned(Instant at, RunPlan plan, Optional<PlanReview> review) {
+            this(at, plan, review, Optional.empty());
+        }
+    }
+
+    /**
+     * The parts of a plan that a takeover could not read.
+     *
+     * @param planSha256 identifies the plan, see {@link HostPlanFile#computeSha256}
+     * @param hosts the hosts whose actions are {@link WithheldAction}s
+     * @param controller whether the inputs, the {@code finally} section and the actions on the controller are missing
+     */
+    record MissingPlanParts(String planSha256, List<String> hosts, boolean controller) {
+        public MissingPlanParts {
+            hosts = List.copyOf(hosts);
+        }
+    }
+
+    /**
+     * The file diffs and one-line warnings that were shown to the user together with the plan. They are used only in
+     * reports.
+     */
+    record PlanReview(List<FileEdit> edits, List<String> warnings) {
+        public PlanReview {
+            edits = List.copyOf(edits);
+            warnings = List.copyOf(warnings);
+        }
+    }
+
+    /** A change that a step makes to a file, as a unified diff with secrets masked. */
+    record FileEdit(int step, String host, String path, List<String> diff) {
+        public FileEdit {
+            diff = List.copyOf(diff);
+        }
+    }
+
+    /** Records the actions that a step is about to execute. Synced to disk before anything is sent to a host. */
+    @StoredName("step.intended")
+    record StepIntended(
+            Instant at,
+            int step,
+            String name,
+            String type,
+            Set<StepExecutionRole> roles,
+            Map<String, List<Action>> actions)
+            implements RunEvent {
+        public StepIntended {
+            roles = StepExecutionRole.copyOf(roles);
+            actions = Map.copyOf(actions);
+        }
+    }
+
+    /**
+     * Records that hosts may start a range of steps without waiting for each other. Synced to disk before anything is
+     * sent to a host. Each step is still recorded individually and in order.
+     */
+    @StoredName("steps.released")
+    record StepsReleased(Instant at, int first, int last) implements RunEvent {}
+
+    /** Records that the steps from the given index onward were cancelled before any host started them. */
+    @StoredName("steps.withdrawn")
+    record StepsWithdrawn(Instant at, int first) implements RunEvent {}
+
+    /** Records the result of an action. {@code index} is its position among the host's actions in the step. */
+    @StoredName("action.ended")
+    record ActionEnded(Instant at, int step, String host, int index, ActionResult result) implements RunEvent {}
+
+    /**
+     * Records, by host, the actions that a resumed step is about to retry or start. Synced to disk before anything is
+     * sent to a host.
+     */
+    @StoredName("step.resumed")
+    record StepResumed(Instant at, int step, Map<String, List<Integer>> actions) implements RunEvent {
+        public StepResumed {
+            actions = Collections.unmodifiableSortedMap(new TreeMap<>(actions));
+        }
+    }
+
+    /** Records the status of an action whose result was lost, as determined by the host's journal or the user. */
+    @StoredName("action.resolved")
+    record InDoubtResolved(Instant at, int step, String host, int index, RunState.ActionStatus status, String by)
+            implements RunEvent {}
+
+    /** Records that every host has finished the step. */
+    @StoredName("step.ended")
+    record StepEnded(Instant at, int step) implements RunEvent {}
+
+    /** Records that the run's commit step has started. From then on, some hosts may have the commit record. */
+    @StoredName("commit.began")
+    record CommitBegan(Instant at, int step) implements RunEvent {}
+
+    /** Records that the run is committed, which means that every host has stored the commit record. */
+    @StoredName("run.committed")
+    record RunCommitted(Instant at, int step) implements RunEvent {}
+
+    /**
+     * Records the start of a rollback after an action failed or the user requested it.
+     *
+     * @param scope present if a command without an undo has started since the last checkpoint
+     */
+    @StoredName("rollback.began")
+    record RollbackBegan(Instant at, StopCause cause, Optional<RollbackScope> scope) implements RunEvent {
+        public RollbackBegan(Instant at, StopCause cause) {
+            this(at, cause, Optional.empty());
+        }
+    }
+
+    /** Records the result of undoing an action. {@code index} identifies the original action. */
+    @StoredName("undo.ended")
+    record UndoEnded(Instant at, int step, String host, int index, ActionResult result) implements RunEvent {}
+
+    /** Records that the given hosts are about to undo a step. Synced to disk before any undo action is sent. */
+    @StoredName("undo.began")
+    record StepUndoBegan(Instant at, int step, List<String> hosts) implements RunEvent {
+        public StepUndoBegan {
+            hosts = List.copyOf(hosts);
+        }
+    }
+
+    /**
+     * Records that a paused run repeats the steps after its last checkpoint.
+     *
+     * @param attempt identifies the new attempt. It equals the fencing token (epoch) with which the controller locked
+     *     the hosts.
+     */
+    @StoredName("retry.began")
+    record RetryBegan(Instant at, long attempt) implements RunEvent {}
+
+    @StoredName("run.ended")
+    record RunEnded(Instant at, ExitState ending) implements RunEvent {}
+
+    /** The reason why a run is rolled back or stopped. */
+    sealed interface StopCause {
+        /** An action failed. */
+        @StoredName("cause.action-failed")
+        record ActionFailed(int step, String stepName, String host, String action, OperationFailure failure)
+                implements StopCause {}
+
+        /** A host was unreachable during a step. */
+        @StoredName("cause.host-lost")
+        record HostLost(int step, String stepName, String host, String reason) implements StopCause {}
+
+        /** The user pressed Ctrl-C or requested the rollback. */
+        @StoredName("cause.stop-requested")
+        record StopRequested(String by) implements StopCause {}
+    }
+
+    enum ExitState {
+        SUCCEEDED,
+        ROLLED_BACK,
+        STUCK,
+        INTERRUPTED,
+        /** The run was rolled back to its last checkpoint and keeps its locks, so that it can be resumed. */
+        PAUSED,
+        /** The user ended the run at its last checkpoint, or the rollback stopped at a command without an undo. */
+        PARTLY_APPLIED
+    }
+}

@@ -1,0 +1,116 @@
+package dev.runbook.engine.runtime.journal;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.model.ConfirmationPrompt;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.plan.HandlerTrigger;
+import dev.runbook.engine.runtime.plan.StepGuard;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The complete plan of a run. It contains everything that another process needs to resume the run. */
+public record RunPlan(List<Step> steps) {
+    public RunPlan {
+        steps = List.copyOf(steps);
+    }
+
+    /** Returns whether the plan lacks the content of a host's actions. */
+    public boolean isWithheldFor(String host) {
+        return steps.stream().flatMap(step -> step.actionsOn(host).stream()).anyMatch(WithheldAction::isWithheld);
+    }
+
+    /**
+     * A step and its actions on each host.
+     *
+     * @param index the zero-based position in the plan
+     * @param actions the actions of each host in execution order, sorted by host so that a plan has a canonical form
+     * @param commits whether the run can no longer be rolled back after this step
+     * @param rollsBack whether a failure rolls the run back instead of just stopping it
+     * @param question the prompt that the operator must confirm before the step starts
+     * @param barrier the index of the most recent step at which all hosts synchronize, or empty if this step is itself
+     *     a synchronization point
+     * @param triggers for a handler, the steps of which one must have changed its host, by the host of the handler. A
+     *     host without an entry runs its actions unconditionally.
+     * @param guards the conditions that decide instead, by host. The triggers then list the steps that a guard reads.
+     */
+    public record Step(
+            int index,
+            String name,
+            String type,
+            Set<StepExecutionRole> roles,
+            Map<String, List<Action>> actions,
+            boolean commits,
+            boolean rollsBack,
+            Optional<ConfirmationPrompt> question,
+            Optional<Integer> barrier,
+            Optional<Map<String, List<HandlerTrigger>>> triggers,
+            Optional<Map<String, StepGuard>> guards) {
+        public Step(
+                int index,
+                String name,
+                String type,
+                Set<StepExecutionRole> roles,
+                Map<String, List<Action>> actions,
+                boolean commits,
+                boolean rollsBack,
+                Optional<ConfirmationPrompt> question,
+                Optional<Integer> barrier) {
+            this(
+                    index,
+                    name,
+                    type,
+                    roles,
+                    actions,
+                    commits,
+                    rollsBack,
+                    question,
+                    barrier,
+                    Optional.empty(),
+                    Optional.empty());
+        }
+
+        public Step {
+            roles = StepExecutionRole.copyOf(roles);
+            actions = Collections.unmodifiableSortedMap(new TreeMap<>(actions));
+            guards = guards.map(byHost -> Collections.unmodifiableSortedMap(new TreeMap<>(byHost)));
+            triggers = triggers.map(byHost -> Collections.unmodifiableSortedMap(new TreeMap<>(byHost)));
+        }
+
+        public Optional<StepGuard> findGuard(String host) {
+            return guards.map(byHost -> byHost.get(host));
+        }
+
+        /** Returns whether the step is a checkpoint and is not skipped by its {@code when} condition. */
+        public boolean isCheckpoint() {
+            return roles.contains(StepExecutionRole.CHECKPOINT) && !actions.isEmpty();
+        }
+
+        /** Returns whether the step has a command at which a rollback may have to stop. */
+        public boolean canStopRollback() {
+            return actions.values().stream().flatMap(List::stream).anyMatch(Action::canStopRollback);
+        }
+
+        /** Returns the steps on which the actions of a host depend, or an empty list if the actions always run. */
+        public List<HandlerTrigger> triggersOn(String host) {
+            return triggers.orElse(Map.of()).getOrDefault(host, List.of());
+        }
+
+        /** Returns a copy with the given parts, which are those that a host stores only for itself. */
+        public Step withContent(String name, Map<String, List<Action>> actions, Optional<ConfirmationPrompt> question) {
+            return new Step(index, name, type, roles, actions, commits, rollsBack, question, barrier, triggers, guards);
+        }
+
+        public List<Action> actionsOn(String host) {
+            return actions.getOrDefault(host, List.of());
+        }
+
+        public RunEvent.StepIntended toWriteAheadEvent(Instant at) {
+            return new RunEvent.StepIntended(at, index, name, type, roles, actions);
+        }
+    }
+}

@@ -1,0 +1,275 @@
+package dev.runbook.engine.runtime.journal;
+
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
+import dev.runbook.engine.runtime.plan.HandlerTrigger;
+import dev.runbook.engine.runtime.plan.HostPlan;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/**
+ * The state of a run, computed by replaying its events. The same logic drives a live run and recovers from a journal
+ * after a crash.
+ *
+ * @param steps the steps started so far, by index
+ * @param finished the indexes of the steps that every host has finished
+ * @param plan the plan, or empty if the run stopped before the plan was written
+ * @param cause the reason for the rollback
+ * @param attempt identifies the current attempt. It starts at 1 and increases when the run is retried from a
+ *     checkpoint.
+ * @param rollbackScope present if a rollback has begun after a command without an undo
+ */
+public record RunState(
+        RunPhase phase,
+        Map<Integer, StepState> steps,
+        Set<Integer> finished,
+        Optional<RunPlan> plan,
+        Optional<StopCause> cause,
+        long attempt,
+        Optional<RollbackScope> rollbackScope) {
+    /** The phase of a run. A run is not considered committed until every host has the commit record. */
+    public enum RunPhase {
+        NEW,
+        FORWARD,
+        COMMITTING,
+        COMMITTED,
+        BACKWARD,
+        /** The steps after the last checkpoint have been rolled back. */
+        PAUSED,
+        ENDED
+    }
+
+    public enum ActionStatus {
+        /** The action was scheduled in the journal but has no result, so it may or may not have been executed. */
+        IN_DOUBT,
+        DONE,
+        /** The effect of the action existed before this run, so a rollback does not undo it. */
+        ALREADY_DONE,
+        /** The action failed and may have had a partial effect. */
+        FAILED,
+        /** The action was never started, or the host rejected it before changing anything. */
+        NOT_STARTED,
+        UNDONE;
+
+        /** Returns whether the action may have had an effect that has not been undone. */
+        public boolean hasBegun() {
+            return switch (this) {
+                case DONE, FAILED, IN_DOUBT -> true;
+                case ALREADY_DONE, NOT_STARTED, UNDONE -> false;
+            };
+        }
+
+        /** Returns whether the run may have executed the action, even if it has since been undone. */
+        public boolean hasEverBegun() {
+            return hasBegun() || this == UNDONE;
+        }
+
+        /** Returns whether the action has begun without being known to have succeeded. */
+        public boolean isUnresolved() {
+            return this == FAILED || this == IN_DOUBT;
+        }
+    }
+
+    public RunState {
+        steps = Collections.unmodifiableSortedMap(new TreeMap<>(steps));
+        finished = Set.copyOf(finished);
+    }
+
+    public static RunState initial() {
+        return new RunState(RunPhase.NEW, Map.of(), Set.of(), Optional.empty(), Optional.empty(), 1, Optional.empty());
+    }
+
+    public RunState applyEvent(RunEvent event) {
+        return switch (event) {
+            case RunEvent.RunBegan _ -> phase == RunPhase.NEW ? withPhase(RunPhase.FORWARD) : this;
+            case RunEvent.RunPlanned planned ->
+                new RunState(phase, steps, finished, Optional.of(planned.plan()), cause, attempt, rollbackScope);
+            case RunEvent.StepIntended intended -> withStepStarted(intended);
+            case RunEvent.StepsReleased released -> withStepRangeStarted(released);
+            case RunEvent.StepsWithdrawn withdrawn -> {
+                var remaining = new TreeMap<>(steps).headMap(withdrawn.first());
+                yield new RunState(phase, remaining, finished, plan, cause, attempt, rollbackScope);
+            }
+            case RunEvent.StepResumed resumed ->
+                withStep(resumed.step(), step -> step.withActionsResumed(resumed.actions()))
+                        .withStepFinished(resumed.step(), false);
+            case RunEvent.ActionEnded ended ->
+                withStep(
+                        ended.step(),
+                        step -> step.withStatus(ended.host(), ended.index(), toActionStatus(ended.result())));
+            case RunEvent.InDoubtResolved resolved ->
+                withStep(
+                        resolved.step(), step -> step.withStatus(resolved.host(), resolved.index(), resolved.status()));
+            case RunEvent.StepEnded ended -> withStepFinished(ended.step(), true);
+            // A run that is already committed stays committed when a second commit step starts.
+            case RunEvent.CommitBegan _ -> phase == RunPhase.COMMITTED ? this : withPhase(RunPhase.COMMITTING);
+            case RunEvent.RunCommitted committed ->
+                withPhase(RunPhase.COMMITTED).withStepFinished(committed.step(), true);
+            case RunEvent.RollbackBegan rollback ->
+                new RunState(
+                        RunPhase.BACKWARD,
+                        steps,
+                        finished,
+                        plan,
+                        Optional.of(rollback.cause()),
+                        attempt,
+                        rollback.scope());
+            case RunEvent.StepUndoBegan began -> withStep(began.step(), step -> step.withUndoStarted(began.hosts()));
+            case RunEvent.UndoEnded ended ->
+                withStep(ended.step(), step -> step.withUndoResult(ended.host(), ended.index(), ended.result()))
+                        .withUndoNote(ended);
+            case RunEvent.RetryBegan retry -> toRetryState(retry.attempt());
+            case RunEvent.RunEnded ended ->
+                // A run that was interrupted or needs manual intervention can still be resumed or rolled back, so its
+                // phase does not change.
+                switch (ended.ending()) {
+                    case SUCCEEDED, ROLLED_BACK, PARTLY_APPLIED -> withPhase(RunPhase.ENDED);
+                    case PAUSED -> toPausedState();
+                    case STUCK, INTERRUPTED -> this;
+                };
+        };
+    }
+
+    /** Returns whether the step is a handler that a host skips, because all notifying steps found nothing to change. */
+    public boolean skipsHandler(RunPlan.Step handler, String host) {
+        var triggers = handler.triggersOn(host);
+        return !triggers.isEmpty() && triggers.stream().allMatch(this::hasChangedNothing);
+    }
+
+    /** Returns whether a finished step found nothing to change on a host, or skipped it. */
+    public boolean hasChangedNothing(HandlerTrigger trigger) {
+        var step = steps.get(trigger.step());
+        if (step == null) {
+            return false;
+        }
+        var actions = step.actionsOn(trigger.host());
+        return IntStream.range(0, actions.size())
+                .filter(index -> HostPlan.notifiesHandlers(actions.get(index)))
+                .allMatch(index -> step.status(trigger.host(), index) == ActionStatus.ALREADY_DONE);
+    }
+
+    /** Returns the index of the run's last checkpoint. A checkpoint takes effect once its start is recorded. */
+    public Optional<Integer> findLastCheckpoint() {
+        return steps.entrySet().stream()
+                .filter(step -> step.getValue().isCheckpoint())
+                .map(Map.Entry::getKey)
+                .max(Integer::compare);
+    }
+
+    /** Returns the index of the step whose command without an undo stops the rollback, once that rollback has begun. */
+    public Optional<Integer> findStoppingCommand() {
+        return rollbackScope.flatMap(RollbackScope::stopStep);
+    }
+
+    /** Returns the index of the last step that a rollback keeps, which is a checkpoint or a command without an undo. */
+    public Optional<Integer> findLastKeptStep() {
+        return findStoppingCommand().or(this::findLastCheckpoint);
+    }
+
+    /** Returns whether a command that can stop a rollback has started since the last checkpoint. */
+    public boolean canCommandStopRollback() {
+        for (var step : stepsAfterLastCheckpoint().values()) {
+            for (var host : step.actions().keySet()) {
+                if (step.hasAction(host, (action, status) -> status.hasBegun() && action.canStopRollback())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    public NavigableMap<Integer, StepState> stepsAfterLastCheckpoint() {
+        return new TreeMap<>(steps).tailMap(findLastCheckpoint().orElse(-1), false);
+    }
+
+    /** Returns the started steps that a rollback covers. */
+    public NavigableMap<Integer, StepState> undoableSteps() {
+        return new TreeMap<>(steps).tailMap(findLastKeptStep().orElse(-1), false);
+    }
+
+    /** Returns the started steps that a rollback does not undo. */
+    public NavigableMap<Integer, StepState> keptSteps() {
+        return new TreeMap<>(steps).headMap(findLastKeptStep().orElse(-1), true);
+    }
+
+    private RunState withUndoNote(RunEvent.UndoEnded ended) {
+        if (rollbackScope.isPresent()
+                && ended.result() instanceof ActionResult.SuccessResult success
+                && success.note().isPresent()) {
+            var scope =
+                    rollbackScope.get().withNote(ended.host(), success.note().get());
+            return new RunState(phase, steps, finished, plan, cause, attempt, Optional.of(scope));
+        }
+        return this;
+    }
+
+    private RunState toPausedState() {
+        var stillFinished = new HashSet<>(finished);
+        stillFinished.retainAll(keptSteps().keySet());
+        return new RunState(RunPhase.PAUSED, steps, stillFinished, plan, cause, attempt, rollbackScope);
+    }
+
+    private RunState toRetryState(long nextAttempt) {
+        return new RunState(
+                RunPhase.FORWARD, keptSteps(), finished, plan, Optional.empty(), nextAttempt, Optional.empty());
+    }
+
+    private RunState withPhase(RunPhase next) {
+        return new RunState(next, steps, finished, plan, cause, attempt, rollbackScope);
+    }
+
+    private RunState withStepFinished(int step, boolean isFinished) {
+        var next = new HashSet<>(finished);
+        if (isFinished) {
+            next.add(step);
+        } else {
+            next.remove(step);
+        }
+        return new RunState(phase, steps, next, plan, cause, attempt, rollbackScope);
+    }
+
+    private RunState withStepStarted(RunEvent.StepIntended intended) {
+        return withStep(intended.step(), StepState.fromWriteAheadEvent(intended));
+    }
+
+    private RunState withStep(int step, StepState state) {
+        var next = new TreeMap<>(steps);
+        next.put(step, state);
+        return new RunState(phase, next, finished, plan, cause, attempt, rollbackScope);
+    }
+
+    /** Marks all steps in the event's range as started, because any host may have started any of them. */
+    private RunState withStepRangeStarted(RunEvent.StepsReleased released) {
+        var next = this;
+        for (var step : plan.orElseThrow().steps()) {
+            if (released.first() <= step.index() && step.index() <= released.last()) {
+                next = next.withStepStarted(step.toWriteAheadEvent(released.at()));
+            }
+        }
+        return next;
+    }
+
+    private RunState withStep(int step, UnaryOperator<StepState> change) {
+        var before = steps.get(step);
+        return before == null ? this : withStep(step, change.apply(before));
+    }
+
+    private static ActionStatus toActionStatus(ActionResult result) {
+        return switch (result) {
+            case ActionResult.SuccessResult _ -> ActionStatus.DONE;
+            case ActionResult.UnchangedResult _ -> ActionStatus.ALREADY_DONE;
+            case ActionResult.PreconditionFailedResult _ -> ActionStatus.NOT_STARTED;
+            case ActionResult.UndeliveredResult _ -> ActionStatus.NOT_STARTED;
+            case ActionResult.NotStartedResult _ -> ActionStatus.NOT_STARTED;
+            case ActionResult.FailedResult _ -> ActionStatus.FAILED;
+            case ActionResult.UnknownOutcomeResult _, ActionResult.LockLostResult _ -> ActionStatus.IN_DOUBT;
+        };
+    }
+}

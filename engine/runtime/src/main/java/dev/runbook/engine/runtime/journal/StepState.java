@@ -1,0 +1,113 @@
+package dev.runbook.engine.runtime.journal;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * The state of one step on its hosts, according to the journal.
+ *
+ * @param statuses the status of each action, by host
+ * @param undoing the indexes of the actions whose undo has started but has no result, by host
+ */
+public record StepState(
+        String name,
+        String type,
+        Set<StepExecutionRole> roles,
+        Map<String, List<Action>> actions,
+        Map<String, List<ActionStatus>> statuses,
+        Map<String, Set<Integer>> undoing) {
+    public StepState {
+        actions = Map.copyOf(actions);
+        statuses = Map.copyOf(statuses);
+        undoing = Map.copyOf(undoing);
+    }
+
+    static StepState fromWriteAheadEvent(RunEvent.StepIntended intended) {
+        var statuses = new TreeMap<String, List<ActionStatus>>();
+        intended.actions()
+                .forEach((host, actions) ->
+                        statuses.put(host, Collections.nCopies(actions.size(), ActionStatus.IN_DOUBT)));
+        return new StepState(
+                intended.name(), intended.type(), intended.roles(), intended.actions(), statuses, Map.of());
+    }
+
+    boolean isCheckpoint() {
+        return roles.contains(StepExecutionRole.CHECKPOINT) && !actions.isEmpty();
+    }
+
+    public ActionStatus status(String host, int index) {
+        return Optional.ofNullable(statuses.get(host)).orElseThrow().get(index);
+    }
+
+    public List<Action> actionsOn(String host) {
+        return actions.getOrDefault(host, List.of());
+    }
+
+    /** Returns whether an earlier process may have undone the action but stopped before recording the result. */
+    public boolean isUndoOutcomeUnknown(String host, int index) {
+        return undoing.getOrDefault(host, Set.of()).contains(index);
+    }
+
+    public StepState withStatus(String host, int index, ActionStatus status) {
+        var hostStatuses =
+                new ArrayList<>(Optional.ofNullable(statuses.get(host)).orElseThrow());
+        hostStatuses.set(index, status);
+        var next = new TreeMap<>(statuses);
+        next.put(host, List.copyOf(hostStatuses));
+        return new StepState(name, type, roles, actions, next, undoing);
+    }
+
+    StepState withActionsResumed(Map<String, List<Integer>> indexes) {
+        var next = this;
+        for (var entry : indexes.entrySet()) {
+            for (int index : entry.getValue()) {
+                next = next.withStatus(entry.getKey(), index, ActionStatus.IN_DOUBT);
+            }
+        }
+        return next;
+    }
+
+    StepState withUndoStarted(List<String> hosts) {
+        var next = new TreeMap<>(undoing);
+        for (var host : hosts) {
+            var pending = new TreeSet<Integer>();
+            for (int index = 0; index < actionsOn(host).size(); index++) {
+                if (status(host, index) != ActionStatus.UNDONE) {
+                    pending.add(index);
+                }
+            }
+            next.put(host, pending);
+        }
+        return new StepState(name, type, roles, actions, statuses, next);
+    }
+
+    StepState withUndoResult(String host, int index, ActionResult result) {
+        if (result instanceof ActionResult.UnknownOutcomeResult) {
+            return this;
+        }
+        var pending = new TreeSet<>(undoing.getOrDefault(host, Set.of()));
+        pending.remove(index);
+        var next = new TreeMap<>(undoing);
+        next.put(host, pending);
+        var updated = new StepState(name, type, roles, actions, statuses, next);
+        return result.succeeded() ? updated.withStatus(host, index, ActionStatus.UNDONE) : updated;
+    }
+
+    /** Returns whether any action on a host satisfies a condition on the action and its status. */
+    public boolean hasAction(String host, BiPredicate<Action, ActionStatus> condition) {
+        return IntStream.range(0, actionsOn(host).size())
+                .anyMatch(index -> condition.test(actionsOn(host).get(index), status(host, index)));
+    }
+}

@@ -1,0 +1,85 @@
+package dev.runbook.engine.runtime.plan;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.step.StepPlan.FileDiff;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The plan for one step on one host. If the step has no actions there, {@code notes} explains why.
+ *
+ * @param triggers present for a handler whose actions run only if one of these steps turns out to change its host
+ * @param guard the condition over those steps that decides instead
+ */
+public record HostPlan(
+        List<Action> actions,
+        List<String> notes,
+        List<FileDiff> diffs,
+        Optional<List<HandlerTrigger>> triggers,
+        Optional<StepGuard> guard) {
+    /** The plan for a host on which the step's {@code when} condition is false. */
+    static final HostPlan CONDITION_FALSE =
+            new HostPlan(List.of(), List.of("skipped: the `when` condition is false on this host"), List.of());
+
+    /** The plan for a handler on a host that has not notified it. */
+    static final HostPlan NOT_NOTIFIED = new HostPlan(List.of(), List.of("not notified"), List.of());
+
+    public HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs) {
+        this(actions, notes, diffs, Optional.empty(), Optional.empty());
+    }
+
+    public HostPlan {
+        actions = List.copyOf(actions);
+        notes = List.copyOf(notes);
+        diffs = List.copyOf(diffs);
+    }
+
+    /** Returns the unified diff of each changed file by path, with secrets masked. */
+    public SequencedMap<String, List<String>> renderMaskedDiffs() {
+        var masked = new LinkedHashMap<String, List<String>>();
+        diffs.forEach(diff ->
+                masked.computeIfAbsent(diff.path(), _ -> new ArrayList<>()).addAll(UnifiedDiff.render(diff)));
+        return masked;
+    }
+
+    /** Returns whether the step changes a host that is in the given state, whatever the run finds there. */
+    boolean isCertainToChange(PredictedHostState before) {
+        var changes = actions.stream().filter(HostPlan::notifiesHandlers).toList();
+        return triggers.isEmpty()
+                && !changes.isEmpty()
+                && (changes.stream().anyMatch(action -> action.hasEffect(Effect.RunsCommand.class))
+                        || (!diffs.isEmpty() && before.hasReliableFiles()));
+    }
+
+    /** Returns whether an action notifies the handlers of its step if it changes the host. An upload only prepares a change. */
+    public static boolean notifiesHandlers(Action action) {
+        return action.hasEffectToUndo() && !action.isTransfer();
+    }
+
+    /** Replaces the diffs of the selected paths by a note. */
+    public HostPlan withoutDiffsOf(Predicate<String> isHidden) {
+        var shown = diffs.stream().filter(diff -> !isHidden.test(diff.path())).toList();
+        return shown.size() == diffs.size()
+                ? this
+                : new HostPlan(actions, notes, shown, triggers, guard)
+                        .withNote(
+                                "no diff is shown, because the file is private, or `no_log` or `diff: false` hides it");
+    }
+
+    /** Adds a note, unless the note is empty. */
+    HostPlan withNote(String note) {
+        var all = Stream.concat(notes.stream(), Stream.of(note).filter(text -> !text.isEmpty()));
+        return new HostPlan(actions, all.toList(), diffs, triggers, guard);
+    }
+
+    HostPlan withCondition(Optional<List<HandlerTrigger>> triggers, Optional<StepGuard> guard) {
+        return new HostPlan(actions, notes, diffs, triggers, guard);
+    }
+}

@@ -1,0 +1,65 @@
+package dev.runbook.engine.runtime.plan;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.RunIdentity;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+
+/**
+ * All actions of a run for every host, computed before the first action is executed.
+ *
+ * @param facts the facts that the plan is based on. The plan becomes stale if their fingerprint changes.
+ * @param warnings the warnings for the user, including errors that the user chose to override
+ */
+public record Plan(RunIdentity run, String runbook, List<PlannedStep> steps, Facts facts, List<Problem> warnings) {
+    public Plan {
+        steps = List.copyOf(steps);
+        warnings = List.copyOf(warnings);
+    }
+
+    /** Returns the hosts on which any step runs, in inventory order. */
+    public SequencedSet<String> hosts() {
+        return new LinkedHashSet<>(facts.hosts().keySet());
+    }
+
+    /** Returns whether any action modifies a host. As in Ansible, a reload of the unit files alone does not count. */
+    public boolean hasChanges() {
+        return steps.stream()
+                .flatMap(step -> step.hosts().values().stream())
+                .flatMap(host -> host.actions().stream())
+                .anyMatch(action -> action.changesHostState()
+                        && !action.isDeclaredUnchanged()
+                        && (action.hasEffectToUndo() || !action.effects().isEmpty()));
+    }
+
+    /**
+     * Returns whether the run would only observe. Such a run changes no host, has no other effect, such as a backup, and
+     * has no prompt.
+     */
+    public boolean isObservationOnly() {
+        return steps.stream()
+                .allMatch(step ->
+                        step.question().isEmpty() && step.streamForwardActions().allMatch(Action::isObservation));
+    }
+
+    /** Returns the state of a host that the plan predicts after its last step. */
+    public PredictedHostState predictFinalState(String host) {
+        var state = facts.createInitialState(host);
+        for (var step : steps) {
+            for (var action : step.actionsOn(host)) {
+                state = action.predictState(state);
+            }
+        }
+        return state;
+    }
+
+    /** Returns this plan without the diffs of its files, which only reports use. */
+    public Plan withoutDiffs() {
+        return new Plan(
+                run, runbook, steps.stream().map(PlannedStep::withoutDiffs).toList(), facts, warnings);
+    }
+}

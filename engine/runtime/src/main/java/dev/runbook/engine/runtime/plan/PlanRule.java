@@ -1,0 +1,87 @@
+package dev.runbook.engine.runtime.plan;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.StepType;
+import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.Step;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An extension that checks or amends every plan, including the steps of other plugins. The methods are declared in the
+ * order in which they are called. A rule has no state. It carries predictions from step to step in the {@link Facts}.
+ *
+ * <p>This interface is internal, and may change in any release.
+ */
+public interface PlanRule {
+    /** Returns the problems with a runbook's inputs. Called before any host is contacted, if its files are valid. */
+    default List<Problem> checkInputs(RunbookLoadResult.LoadedRunbook loaded, ControllerFileAccess files) {
+        return List.of();
+    }
+
+    /** Returns a planning failure if a step must not be planned on a host at all. */
+    default Optional<StepPlan> findRefusal(Record parameters, StepContext context) {
+        return Optional.empty();
+    }
+
+    /** Amends or refuses the actions that a step has planned for one host. */
+    default StepPlan adjustActions(
+            StepType<?> type, Record parameters, StepPlan.PlannedActions planned, StepContext context) {
+        return planned;
+    }
+
+    /** Returns whether the step must run on one host at a time. */
+    default boolean requiresRollingUpdate(PendingStep step) {
+        return false;
+    }
+
+    /**
+     * Returns the order of the hosts in a rolling step. Equal hosts stay in inventory order. The hosts of a serial block
+     * are ordered before planning, as a step without actions.
+     */
+    default Comparator<String> orderHosts(PendingStep step) {
+        return (_, _) -> 0;
+    }
+
+    /** Returns the problems with a step. A rolling step is checked once for each host. */
+    default List<Problem> checkStep(Step source, PendingStep step) {
+        return List.of();
+    }
+
+    /** Returns the facts that apply after the step. */
+    default Facts predictFacts(PendingStep step) {
+        return step.predicted();
+    }
+
+    /** Returns whether hosts must wait for each other before and after the step, even with {@code strategy: free}. */
+    default boolean requiresBarrier(StepType<?> type, RawStepParameter parameters, PlannedStep step, Facts facts) {
+        return false;
+    }
+
+    /** Amends a plan whose steps have all been accepted. */
+    default Plan completePlan(Plan plan) {
+        return plan;
+    }
+
+    /**
+     * The actions that the hosts would run at the same time.
+     *
+     * @param gathered the facts before the run
+     * @param predicted the facts that the steps and rules have predicted so far
+     * @param states the state of each host before the step
+     */
+    record PendingStep(
+            Facts gathered,
+            Facts predicted,
+            Map<String, PredictedHostState> states,
+            Map<String, List<Action>> actionsByHost) {}
+}

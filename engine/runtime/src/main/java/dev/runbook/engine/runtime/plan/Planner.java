@@ -1,0 +1,586 @@
+package dev.runbook.engine.runtime.plan;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.ConfirmationPrompt;
+import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.api.step.HostStateFlag;
+import dev.runbook.api.step.RunIdentity;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.engine.language.Concealment;
+import dev.runbook.engine.language.HandlerCall;
+import dev.runbook.engine.language.Runbook;
+import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.Step;
+import dev.runbook.engine.language.StepWhenCondition;
+import dev.runbook.engine.language.StepWhenCondition.TaskCondition.HostTask;
+import dev.runbook.engine.language.bind.StepInvocation;
+import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.language.expression.ExpressionScope;
+import dev.runbook.engine.language.expression.ParameterBindingResult;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Plans every step on every host, based on the state that the earlier steps are predicted to leave. */
+public final class Planner {
+    public sealed interface PlanningResult {
+        record SuccessfulPlan(Plan plan) implements PlanningResult {}
+
+        /** Planning found a blocking problem, so no host may be changed. {@code problems} also includes warnings. */
+        record RejectedPlan(List<Problem> problems) implements PlanningResult {
+            public RejectedPlan {
+                problems = List.copyOf(problems);
+            }
+        }
+    }
+
+    /**
+     * The maximum number of steps in a plan. The limit results from the way actions are numbered in the hosts'
+     * journals.
+     */
+    private static final int MAX_STEPS = 1000;
+
+    private final RunbookLoadResult.LoadedRunbook loaded;
+    private final Facts facts;
+    private final List<PlanRule> rules;
+    private final RunIdentity run;
+
+    private final ControllerFileAccess files;
+    private final UpcomingStateChangeIndex laterEffects;
+
+    private final Map<String, PredictedHostState> states = new HashMap<>();
+    /** The step outputs, keyed by step ID, host and output name. */
+    private final Map<String, Map<String, Map<String, Object>>> outputs = new LinkedHashMap<>();
+
+    /** The effects of the steps planned so far. */
+    private final Set<HostStateFlag> earlierEffects = new HashSet<>();
+
+    private final CommandOutputRegistrar results = new CommandOutputRegistrar();
+    private final NotificationTracker notifications = new NotificationTracker();
+    private final GuardPlanner guards = new GuardPlanner();
+    private final ContentConcealer concealer = new ContentConcealer();
+    private final List<Problem> problems = new ArrayList<>();
+    private final Set<String> reported = new HashSet<>();
+
+    /** The confirmation prompts of the current step. */
+    private final List<ConfirmationPrompt> questions = new ArrayList<>();
+
+    /** The facts that are predicted to apply after the steps planned so far. */
+    private Facts predicted;
+
+    /** The position of the current step in the runbook. */
+    private int position;
+
+    /** Whether planning of the current step failed for any host. */
+    private boolean refused;
+
+    private Planner(
+            Catalog catalog,
+            RunbookLoadResult.LoadedRunbook loaded,
+            Facts facts,
+            RunIdentity run,
+            ControllerFileAccess files) {
+        this.loaded = loaded;
+        this.facts = facts;
+        this.predicted = facts;
+        this.rules = catalog.extensions(PlanRule.class);
+        this.run = run;
+
+        this.files = files;
+        this.laterEffects = UpcomingStateChangeIndex.buildForRunbook(loaded);
+        facts.hosts().keySet().forEach(host -> states.put(host, facts.createInitialState(host)));
+    }
+
+    /** Plans a run that skips unreachable hosts. {@code skippedHostWarnings} has a warning for each of them. */
+    public static PlanningResult plan(
+            Catalog catalog,
+            RunbookLoadResult.LoadedRunbook loaded,
+            Facts facts,
+            RunIdentity run,
+            ControllerFileAccess files,
+            List<Problem> skippedHostWarnings) {
+        var planner = new Planner(catalog, loaded, facts, run, files);
+        skippedHostWarnings.forEach(planner::reportProblem);
+        return planner.plan();
+    }
+
+    private PlanningResult plan() {
+        // A playbook reports the hosts that it skips, but an earlier warning may also have the reason.
+        var skipped = UnreachableHostPolicy.findHostsDeclaredUnreachable(List.copyOf(problems));
+        for (var warning : loaded.warnings()) {
+            if (Collections.disjoint(skipped, UnreachableHostPolicy.findHostsDeclaredUnreachable(List.of(warning)))) {
+                reportProblem(warning);
+            }
+        }
+        var steps = new ArrayList<PlannedStep>();
+        var tasksWithoutUndo = new ArrayList<String>();
+        boolean previousWasFree = false;
+        boolean previousWasFileStep = false;
+        var batchOrder = orderHosts(new PlanRule.PendingStep(facts, facts, Map.of(), Map.of()));
+        for (var scheduled : ScheduledStep.schedule(loaded, facts, batchOrder)) {
+            var step = scheduled.step();
+            position = scheduled.position();
+            refused = false;
+            var nodes = Map.copyOf(states);
+            var scopes = new LinkedHashMap<String, ExpressionScope>();
+            var planned = planStep(scheduled, steps.size(), scopes);
+            var pending = new PlanRule.PendingStep(facts, predicted, nodes, planned.actionsByHost());
+            boolean rolling = step.call().type().hasRole(StepExecutionRole.ROLLING)
+                    || rules.stream().anyMatch(rule -> rule.requiresRollingUpdate(pending));
+            boolean free = !rolling && canHostsRunStepIndependently(step, planned);
+            boolean fileStep = !rolling && isBatchableFileStep(step, planned);
+            if ((free && previousWasFree && steps.getLast().rollsBack() == planned.rollsBack())
+                    || (fileStep && previousWasFileStep && continuesOnSameHosts(steps.getLast(), planned))) {
+                planned = planned.withoutBarrierAfter(steps.getLast());
+            }
+            previousWasFileStep = fileStep;
+            previousWasFree = free;
+            for (var part : rolling ? planned.splitByHost(orderHosts(pending)) : List.of(planned)) {
+                applyRules(step, part, nodes);
+                steps.add(part);
+                if (part.canStopRollback() && step.when().orElse(null) instanceof StepWhenCondition.TaskCondition) {
+                    tasksWithoutUndo.add((part.index() + 1) + " (" + part.name() + ")");
+                }
+                notifications.recordChanges(step, part, scopes, nodes);
+                guards.recordResults(step, part, scopes, nodes);
+            }
+            if (steps.size() > MAX_STEPS) {
+                reportProblem(Problem.at(
+                        step.position(),
+                        "too-many-steps",
+                        "the plan exceeds the limit of " + MAX_STEPS + " steps at this step",
+                        "split the runbook, or combine several `command` steps into one"));
+                break;
+            }
+            // The state after a step that cannot be planned is unknown, so later steps would report spurious errors.
+            if (refused && !step.call().type().hasRole(StepExecutionRole.READ_ONLY)) {
+                break;
+            }
+        }
+        steps.replaceAll(step -> concealer.complete(step, states));
+        if (problems.stream().anyMatch(Problem::isError)) {
+            return new PlanningResult.RejectedPlan(deduplicateProblems());
+        }
+        warnAboutTasksWithoutUndo(tasksWithoutUndo);
+        var scheduled = new RollbackRestartScheduler(steps, facts, run, this::reportProblem).deferRollbackRestarts();
+        var plan = new Plan(run, loaded.runbook().name(), scheduled, facts, problems);
+        for (var rule : rules) {
+            plan = rule.completePlan(plan);
+        }
+        return new PlanningResult.SuccessfulPlan(plan);
+    }
+
+    private void warnAboutTasksWithoutUndo(List<String> names) {
+        if (!names.isEmpty()) {
+            reportProblem(Problem.onCommandLine(
+                            "no-undo",
+                            "these steps have no undo, so a rollback stops at the last one that has changed something: "
+                                    + String.join(", ", names),
+                            "give the task an undo command in the variable `runbook_undo`, or set `changed_when: false` if it changes nothing")
+                    .asWarning());
+        }
+    }
+
+    private void applyRules(Step step, PlannedStep planned, Map<String, PredictedHostState> nodes) {
+        for (var rule : rules) {
+            var pending = new PlanRule.PendingStep(facts, predicted, nodes, planned.actionsByHost());
+            if (!refused) {
+                var found = rule.checkStep(step, pending);
+                found.forEach(this::reportProblem);
+                refused = found.stream().anyMatch(Problem::isError);
+            }
+            predicted = rule.predictFacts(pending);
+        }
+    }
+
+    private Comparator<String> orderHosts(PlanRule.PendingStep step) {
+        return rules.stream().map(rule -> rule.orderHosts(step)).reduce((_, _) -> 0, Comparator::thenComparing);
+    }
+
+    /** Returns whether each host can run the step independently, without waiting for the other hosts. */
+    private boolean canHostsRunStepIndependently(Step step, PlannedStep planned) {
+        var type = step.call().type();
+        boolean independent =
+                loaded.runbook().strategy() == Runbook.ExecutionStrategy.FREE && !requiresBarrier(step, planned);
+        return (independent || type.hasRole(StepExecutionRole.PREPARATION_ONLY))
+                // Like a checkpoint, the end of a rollback must be a point that all hosts have reached.
+                && !planned.canStopRollback()
+                && planned.question().isEmpty()
+                && Collections.disjoint(
+                        planned.roles(),
+                        Set.of(StepExecutionRole.CHECKPOINT, StepExecutionRole.SERIAL, StepExecutionRole.DELEGATED))
+                && step.onFailure() != Step.FailurePolicy.CONTINUE
+                && planned.actionsByHost().values().stream()
+                        .flatMap(List::stream)
+                        .noneMatch(action -> action.hasEffect(Effect.ReadsCommandResults.class)
+                                || action.streamEffects(Effect.ReceivesFile.class)
+                                        .anyMatch(file -> file.sourceHost().isPresent()))
+                && step.handler().isEmpty()
+                && !step.runOnce();
+    }
+
+    private boolean requiresBarrier(Step step, PlannedStep planned) {
+        return planned.commits()
+                || !step.call().requiredFacts(loaded.inputs()).isEmpty()
+                || rules.stream()
+                        .anyMatch(rule -> rule.requiresBarrier(
+                                step.call().type(),
+                                step.call().resolveStaticParameters(loaded.inputs()),
+                                planned,
+                                facts));
+    }
+
+    /**
+     * Returns whether a step can share a round trip with adjacent file steps, whatever the strategy is. A failure must
+     * roll the step back, so that the result does not depend on how far each host got. Hosts with critical services keep
+     * their barriers, because such a service may reload a certificate that the other hosts do not trust yet.
+     */
+    private boolean isBatchableFileStep(Step step, PlannedStep planned) {
+        return planned.changesOnlyFiles()
+                && planned.rollsBack()
+                && planned.question().isEmpty()
+                && Set.of(StepExecutionRole.SERIAL, StepExecutionRole.BEGINS_BATCH)
+                        .containsAll(planned.roles())
+                && planned.findSkipReason().isEmpty()
+                && planned.hosts().keySet().stream()
+                        .allMatch(host -> facts.listCriticalUnits(host).isEmpty())
+                && !requiresBarrier(step, planned);
+    }
+
+    private static boolean continuesOnSameHosts(PlannedStep previous, PlannedStep next) {
+        return previous.listSelectedHosts().equals(next.listSelectedHosts())
+                && !next.roles().contains(StepExecutionRole.BEGINS_BATCH)
+                && previous.roles().contains(StepExecutionRole.SERIAL)
+                        == next.roles().contains(StepExecutionRole.SERIAL);
+    }
+
+    private void rejectCurrentStep(List<Problem> causes) {
+        refused = true;
+        causes.forEach(this::reportProblem);
+    }
+
+    /**
+     * Records a problem, ignoring duplicates from other steps. If one step downgrades the problem to a warning and
+     * another step does not, the problem remains an error.
+     */
+    private void reportProblem(Problem problem) {
+        var where = problem.where() instanceof Problem.ProblemLocation.HostLocation onHost ? onHost.host() : "";
+        if (reported.add(where + "\n" + problem.isError() + problem.code() + "\n" + problem.summary())) {
+            problems.add(problem);
+        }
+    }
+
+    /** Returns the problems without warnings that duplicate an error. */
+    private List<Problem> deduplicateProblems() {
+        var errors = problems.stream().filter(Problem::isError).toList();
+        return problems.stream()
+                .filter(problem -> problem.isError()
+                        || errors.stream()
+                                .noneMatch(error -> error.where().equals(problem.where())
+                                        && error.code().equals(problem.code())
+                                        && error.summary().equals(problem.summary())))
+                .toList();
+    }
+
+    /** Returns the changes that have notified a handler, for each host that has any. */
+    private Map<String, List<NotificationTracker.Change>> takeNotifications(HandlerCall call, ScheduledStep scheduled) {
+        var notified = new LinkedHashMap<String, List<NotificationTracker.Change>>();
+        var flushed = call.hosts().select(loaded.inventory()).hosts().stream()
+                .map(InventoryHost::name)
+                .toList();
+        for (var host : scheduled.hosts()) {
+            var scope = new ExpressionScope(host, loaded.inputs(), collectStepOutputsForHost(host.name()), run.id());
+            switch (call.when()
+                    .orElse(new StepWhenCondition.LiteralCondition(true))
+                    .evaluate(scope)) {
+                case ParameterBindingResult.BindFailure<Boolean>(var causes) -> rejectCurrentStep(causes);
+                case ParameterBindingResult.BoundValue<Boolean>(Boolean holds) -> {
+                    if (holds && flushed.contains(host.name())) {
+                        notified.put(host.name(), notifications.takeNotifications(call, host.name()));
+                    }
+                }
+            }
+        }
+        notified.values().removeIf(List::isEmpty);
+        return notified;
+    }
+
+    private HostPlan addHandlerCauses(String host, HostPlan plan, List<NotificationTracker.Change> causes) {
+        if (causes.isEmpty() || plan.actions().isEmpty()) {
+            return plan;
+        }
+        var handler = NotificationTracker.addCauses(plan, causes);
+        if (handler.triggers().isPresent()) {
+            // The handler may not run, so a later step must not rely on its changes.
+            states.computeIfPresent(host, (_, state) -> state.withUnpredictableChanges());
+        }
+        return handler;
+    }
+
+    /** Plans a step, and fills {@code scopes} with the scope in which each executing host was planned. */
+    private PlannedStep planStep(ScheduledStep scheduled, int index, Map<String, ExpressionScope> scopes) {
+        var step = scheduled.step();
+        var plans = new LinkedHashMap<String, HostPlan>();
+        boolean commits = false;
+        questions.clear();
+        var notified =
+                step.handler().map(call -> takeNotifications(call, scheduled)).orElse(Map.of());
+        for (var host : scheduled.hosts()) {
+            var target = scheduled.findTargetHost(host).name();
+            if (!facts.hosts().containsKey(target)) {
+                rejectCurrentStep(List.of(Problem.at(
+                        step.position(),
+                        "unreachable",
+                        "this step is delegated to " + target + ", which is unreachable",
+                        "delegate the step to another host")));
+                continue;
+            }
+            if (step.handler().isPresent() && !notified.containsKey(host.name())) {
+                plans.put(target, HostPlan.NOT_NOTIFIED);
+                continue;
+            }
+            var scope = new ExpressionScope(host, loaded.inputs(), collectStepOutputsForHost(host.name()), run.id());
+            switch (step.when()
+                    .map(condition -> condition.evaluate(scope))
+                    .orElse(new ParameterBindingResult.BoundValue<>(true))) {
+                case ParameterBindingResult.BindFailure<Boolean>(var causes) -> rejectCurrentStep(causes);
+                case ParameterBindingResult.BoundValue<Boolean>(Boolean holds) -> {
+                    if (holds) {
+                        scopes.put(target, scope);
+                    } else if (!step.runOnce()) {
+                        recordOutputs(step, scope.host().name(), Map.of());
+                    }
+                    plans.put(target, HostPlan.CONDITION_FALSE);
+                }
+            }
+            if (step.runOnce() && !scopes.isEmpty()) {
+                plans.keySet().retainAll(scopes.keySet());
+                break;
+            }
+        }
+        // Pass only the hosts that meet the step's condition, so that work that runs on a single host is never assigned
+        // to a skipped host.
+        var names = List.copyOf(scopes.keySet());
+        for (var each : scopes.entrySet()) {
+            commits |= planWithGuard(step, index, names, each.getKey(), each.getValue(), plans);
+            var causes = step.runOnce()
+                    ? notified.values().stream().flatMap(List::stream).toList()
+                    : notified.getOrDefault(each.getValue().host().name(), List.of());
+            plans.computeIfPresent(each.getKey(), (host, plan) -> addHandlerCauses(host, plan, causes));
+            ControllerActionValidator.checkActionsAllowedOnController(
+                            step,
+                            scheduled.findTargetHost(each.getValue().host()),
+                            plans.getOrDefault(each.getKey(), HostPlan.CONDITION_FALSE)
+                                    .actions())
+                    .ifPresent(this::reportProblem);
+        }
+        if (!scopes.isEmpty()) {
+            var effects = step.call().resolvePreconditionsAndEffects(loaded.inputs());
+            earlierEffects.addAll(effects.sets());
+            earlierEffects.removeAll(effects.clears());
+            if (step.call().type().hasRole(StepExecutionRole.CHECKPOINT)) {
+                earlierEffects.removeIf(HostStateFlag::isClearedByCheckpoint);
+            }
+        }
+        return new PlannedStep(
+                index,
+                scheduled.name(),
+                step.call().type().name(),
+                collectExecutionRoles(scheduled.roles(), step),
+                plans,
+                commits,
+                step.onFailure() != Step.FailurePolicy.STOP,
+                combineConfirmationPrompts(),
+                Optional.empty(),
+                scheduled.serial());
+    }
+
+    /** Combines the confirmation prompts of all hosts into one, so that the user confirms only once. */
+    private Optional<ConfirmationPrompt> combineConfirmationPrompts() {
+        return questions.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ConfirmationPrompt(
+                        questions.stream()
+                                .map(ConfirmationPrompt::text)
+                                .distinct()
+                                .collect(Collectors.joining("\n")),
+                        questions.getFirst().limit()));
+    }
+
+    private boolean planWithGuard(
+            Step step, int index, List<String> names, String host, ExpressionScope scope, Map<String, HostPlan> plans) {
+        var task = GuardPlanner.findTask(step, scope);
+        switch (task.map(guards::decide).orElseGet(GuardPlanner.Decision.Runs::new)) {
+            case GuardPlanner.Decision.Skipped(var plan) -> plans.put(host, plan);
+            case GuardPlanner.Decision.Runs() -> {
+                boolean commits = planOnHost(step, index, names, host, scope, plans);
+                if (task.isPresent()
+                        && step.onFailure() == Step.FailurePolicy.CONTINUE
+                        && changesHost(plans.get(host))) {
+                    states.computeIfPresent(host, (_, state) -> state.withUnpredictableChanges());
+                }
+                return commits;
+            }
+            case GuardPlanner.Decision.Open open -> {
+                // Unless the guard holds now, it may be what keeps the step from failing, so the host decides. Later
+                // steps cannot rely on the step, and their diffs start from the state before it.
+                var before = Objects.requireNonNull(states.get(host));
+                states.put(host, open.holdsNow() ? before : before.withUnpredictableChanges());
+                var _ = planOnHost(step, index, names, host, scope, plans);
+                plans.computeIfPresent(host, (_, plan) -> open.applyTo(plan));
+                states.put(host, changesHost(plans.get(host)) ? before.withUnpredictableChanges() : before);
+            }
+        }
+        return false;
+    }
+
+    private static boolean changesHost(@Nullable HostPlan plan) {
+        return plan != null && plan.actions().stream().anyMatch(Action::changesHostState);
+    }
+
+    private boolean planOnHost(
+            Step step, int index, List<String> names, String host, ExpressionScope scope, Map<String, HostPlan> plans) {
+        var context = new StepContext(
+                host,
+                index,
+                names,
+                predicted,
+                states,
+                run,
+                files,
+                Set.copyOf(earlierEffects),
+                laterEffects.effectsAfter(host, position),
+                step.timeout());
+        var concealment =
+                GuardPlanner.findTask(step, scope).map(HostTask::concealment).orElse(Concealment.NONE);
+        return switch (results.addCommandResultOutputs(
+                bindParametersAndPlanStep(step.call(), scope, context, rules), step, host)) {
+            case StepPlan.PlanningFailure(var causes)
+            when causes.size() == 1 && causes.getFirst().code().equals(StepPlan.PlanningFailure.COMPONENT_MISSING) -> {
+                var missing = causes.getFirst();
+                if (step.ifPresent()) {
+                    recordOutputs(step, scope.host().name(), Map.of());
+                    plans.put(host, new HostPlan(List.of(), List.of(missing.summary()), List.of()));
+                } else {
+                    rejectCurrentStep(
+                            List.of(missing.withSummary("step \"" + step.name() + "\" cannot run: " + missing.summary())
+                                    .withHint("check the inventory and the hosts of the step at " + step.position()
+                                            + ". To skip such hosts, add `if_present: true` to the step")));
+                }
+                yield false;
+            }
+            case StepPlan.PlanningFailure(var causes)
+            when step.onFailure() == Step.FailurePolicy.CONTINUE
+                    && GuardPlanner.findTask(step, scope).isPresent() -> {
+                var note = "fails, and the task ignores errors: "
+                        + concealment.applyTo(causes.getFirst()).summary();
+                plans.put(host, new HostPlan(List.of(), List.of(note), List.of()));
+                yield false;
+            }
+            case StepPlan.PlanningFailure(var causes) -> {
+                // An exceeded limit is a mistake in the runbook, even if only a host's file reveals it.
+                rejectCurrentStep(causes.stream()
+                        .map(concealment::applyTo)
+                        .map(cause -> cause.code().equals("evaluation-limit")
+                                        && cause.where() instanceof Problem.ProblemLocation.HostLocation
+                                ? Problem.at(
+                                        step.position(),
+                                        cause.code(),
+                                        "on host " + host + ": " + cause.summary(),
+                                        cause.next())
+                                : cause)
+                        .toList());
+                yield false;
+            }
+            case StepPlan.PlannedActions planned -> {
+                planned.warnings().forEach(this::reportProblem);
+                var actions = new ArrayList<Action>();
+                var state = context.predictedHostState();
+
+                for (var action : planned.actions()) {
+
+                    var before = state;
+                    state = action.predictState(before);
+                    actions.add(concealer.inspect(action, step.call().type(), concealment, context, before, state));
+                }
+                ReadOnlyPathCheck.findProblems(actions, context).forEach(this::reportProblem);
+                PrivilegeCheck.findProblem(actions, context).ifPresent(this::reportProblem);
+                states.put(host, state);
+                predicted = step.call().type().predictFacts(context);
+                recordOutputs(step, scope.host().name(), planned.outputs());
+
+                // The notes about a change can quote its old and new values.
+                var notes = concealment == Concealment.ALL_VALUES && !actions.isEmpty()
+                        ? List.<String>of()
+                        : planned.notes();
+                plans.put(host, new HostPlan(actions, notes, planned.diffs()));
+                planned.question().ifPresent(questions::add);
+                yield planned.commits();
+            }
+        };
+    }
+
+    private void recordOutputs(Step step, String host, Map<String, Object> values) {
+        step.id()
+                .ifPresent(id ->
+                        outputs.computeIfAbsent(id, _ -> new LinkedHashMap<>()).put(host, values));
+    }
+
+    /**
+     * Returns the outputs of earlier steps for a host. If a step did not target the host, the outputs of that step's
+     * first host are used. If the step's condition skipped the host, there are no outputs.
+     */
+    private Map<String, Map<String, Object>> collectStepOutputsForHost(String host) {
+        var visible = new LinkedHashMap<String, Map<String, Object>>();
+        outputs.forEach((id, byHost) -> Optional.ofNullable(byHost.get(host))
+                .or(() -> byHost.values().stream()
+                        .filter(values -> !values.isEmpty())
+                        .findFirst())
+                .ifPresent(values -> visible.put(id, values)));
+        return visible;
+    }
+
+    private static Set<StepExecutionRole> collectExecutionRoles(Set<StepExecutionRole> scheduledRoles, Step step) {
+        var roles = new HashSet<>(scheduledRoles);
+        if (step.onFailure() == Step.FailurePolicy.CONTINUE) {
+            roles.add(StepExecutionRole.CONTINUES_AFTER_FAILURE);
+        }
+        return roles;
+    }
+
+    public static <P extends Record> StepPlan bindParametersAndPlanStep(
+            StepInvocation<P> call, ExpressionScope scope, StepContext context, List<PlanRule> rules) {
+        return switch (call.bindParameters(scope)) {
+            case ParameterBindingResult.BindFailure<P>(var problems) -> new StepPlan.PlanningFailure(problems);
+            case ParameterBindingResult.BoundValue<P>(P parameters) -> {
+                var plan = rules.stream()
+                        .flatMap(rule -> rule.findRefusal(parameters, context).stream())
+                        .findFirst()
+                        .orElseGet(() -> call.type().plan(parameters, context));
+                for (var rule : rules) {
+                    if (plan instanceof StepPlan.PlannedActions planned) {
+                        plan = rule.adjustActions(call.type(), parameters, planned, context);
+                    }
+                }
+                yield plan;
+            }
+        };
+    }
+}

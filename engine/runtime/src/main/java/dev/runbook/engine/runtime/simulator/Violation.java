@@ -1,0 +1,19 @@
+package dev.runbook.engine.runtime.simulator;
+
+import dev.runbook.engine.runtime.plan.Plan;
+
+/**
+ * A broken invariant.
+ *
+ * @param hint how the author can change the runbook, or an empty string if the cause is not known
+ */
+public record Violation(String description, String hint) {
+    public Violation(String description) {
+        this(description, "");
+    }
+
+    /** Formats a reference to a step, using the step's number and name as shown in the plan. */
+    public static String formatStep(Plan plan, int index) {
+        return "step " + (index + 1) + " (" + plan.steps().get(index).name() + ")";
+    }
+}

@@ -1,5 +1,0 @@
-/** Executes plans: locks the hosts, records and runs each step, and then commits or rolls back the run. */
-@NullMarked
-package dev.runbook.runtime.execute;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Gathers the facts that plans are based on. */
-@NullMarked
-package dev.runbook.runtime.facts;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Serializes a plan so that it can be reviewed and later applied once. This package performs no disk I/O. */
-@NullMarked
-package dev.runbook.runtime.planfile;
-
-import org.jspecify.annotations.NullMarked;

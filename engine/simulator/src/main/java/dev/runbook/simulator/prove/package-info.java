@@ -1,5 +1,0 @@
-/** Runs a plan in failure scenarios on simulated hosts. This package never prints or contacts a real host. */
-@NullMarked
-package dev.runbook.simulator.prove;
-
-import org.jspecify.annotations.NullMarked;

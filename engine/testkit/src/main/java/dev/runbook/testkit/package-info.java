@@ -1,5 +1,0 @@
-/** Checks a step type against the contract that rollback, resume and simulation rely on. */
-@NullMarked
-package dev.runbook.testkit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,119 @@
+package dev.runbook.engine.transport;
+
+import dev.runbook.api.model.Sha256;
+import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.api.step.RemoteFileResolver;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** Reads the size and hash of local files. Each file is read once, in constant memory. */
+public final class LocalFileReader implements ControllerFileAccess {
+    private final Map<Class<?>, Object> readers = new ConcurrentHashMap<>();
+    private final Map<Path, Optional<LocalFile>> files = new ConcurrentHashMap<>();
+    private final Map<Path, List<Path>> trees = new ConcurrentHashMap<>();
+    private final RemoteFileResolver remote;
+
+    public LocalFileReader() {
+        this(RemoteFileResolver.NO_FETCH);
+    }
+
+    public LocalFileReader(RemoteFileResolver remote) {
+        this.remote = remote;
+    }
+
+    @Override
+    public RemoteFileResolver remote() {
+        return remote;
+    }
+
+    @Override
+    public Optional<LocalFile> read(Path path) {
+        return files.computeIfAbsent(path, LocalFileReader::computeDigest);
+    }
+
+    @Override
+    public <T> T getOrCreateReader(Class<T> type, Supplier<T> factory) {
+        // The factory runs outside computeIfAbsent, because it may request another reader.
+        var reader = Objects.requireNonNullElseGet(readers.get(type), factory);
+        return type.cast(readers.computeIfAbsent(type, _ -> reader));
+    }
+
+    @Override
+    public String readText(Path path) throws IOException {
+        return Files.readString(path, StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public boolean exists(Path path) {
+        return Files.exists(path, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    @Override
+    public boolean isDirectory(Path path) {
+        return Files.isDirectory(path);
+    }
+
+    @Override
+    public List<Path> listTree(Path directory) throws IOException {
+        var tree = trees.get(directory);
+        if (tree != null) {
+            return tree;
+        }
+        try (var paths = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
+            tree = paths.sorted().toList();
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        for (var path : tree) {
+            if (!Files.isDirectory(path) && !Files.isRegularFile(path)) {
+                throw new IOException(path + " is a special file, or a symbolic link without a target");
+            }
+        }
+        trees.put(directory, tree);
+        return tree;
+    }
+
+    @Override
+    public String readMode(Path path) throws IOException {
+        return "%04o".formatted((int) Files.getAttribute(path, "unix:mode") & 07777);
+    }
+
+    @Override
+    public long getFreeDiskBytes(Path path) {
+        var directory = path.toAbsolutePath().getParent();
+        while (directory != null && !Files.exists(directory)) {
+            directory = directory.getParent();
+        }
+        try {
+            return directory == null ? 0 : Files.getFileStore(directory).getUsableSpace();
+        } catch (IOException e) {
+            // Assume that there is enough disk space. Writing the file will report any problem with the directory.
+            return Long.MAX_VALUE;
+        }
+    }
+
+    private static Optional<LocalFile> computeDigest(Path path) {
+        try (var out = new DigestOutputStream(OutputStream.nullOutputStream(), Sha256.newDigest())) {
+            long size = LargeFileCopier.copy(path, out);
+            return Optional.of(new LocalFile(
+                    size, HexFormat.of().formatHex(out.getMessageDigest().digest())));
+        } catch (IOException e) {
+            // Ignore a missing or unreadable file here. The step that needs the file reports the error.
+            return Optional.empty();
+        }
+    }
+}

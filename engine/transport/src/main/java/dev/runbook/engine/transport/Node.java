@@ -1,0 +1,190 @@
+package dev.runbook.engine.transport;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.HostConnection;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.engine.formats.text.Secrets;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A host on which runbook executes actions. Real and simulated hosts share this interface. Only one thread at a time
+ * may call its methods, except for {@link #cancel}. While no batch is executed, several threads may read from the host.
+ */
+public interface Node extends HostConnection, AutoCloseable {
+    /** An ID that no run has, for requests that concern the host rather than a run. */
+    String NO_RUN = "none";
+
+    /** Returns the clock of the simulation that this host belongs to, or empty for a real host. */
+    default Optional<Clock> findVirtualClock() {
+        return Optional.empty();
+    }
+
+    /** Describes each operation that this host could not simulate and assumed to succeed. A real host has none. */
+    default List<String> listOperationsAssumedToSucceed() {
+        return List.of();
+    }
+
+    /**
+     * Executes the actions of a batch in order and stops at the first action that does not succeed. The remaining
+     * actions have no result. Failures on the host are reported in the results and are never thrown.
+     */
+    BatchResult execute(ActionBatch batch, ActionListener listener);
+
+    /**
+     * Sets the secrets that later actions refer to by name. The secrets are masked in the output of commands. A
+     * simulated host ignores them.
+     */
+    default void setSecrets(Secrets secrets) {}
+
+    /** Sets further secrets to mask in the output of commands. The controller masks them, and never sends them. */
+    default void setMaskedSecrets(Secrets secrets) {}
+
+    /**
+     * Acquires this host's lock for a run and creates the run's directory on the host. The lock is acquired with an
+     * atomic rename. The same run can take over the lock with a higher epoch, but a different run cannot.
+     *
+     * @param records the number of journal records to reserve space for, so that a full disk cannot block them later.
+     *     Applies only to a new run.
+     * @param text a file to store immediately, as with {@link #writeRunFile}. Applies only to a new run.
+     */
+    NodeLockResult acquireLock(NodeLockRequest claim, int records, Optional<NodeLockRequest.RunMetadataFile> text)
+            throws NodeUnreachableException;
+
+    /** Acquires this host's lock for a run, without reserving journal space or storing a file. */
+    default NodeLockResult acquireLock(NodeLockRequest claim) throws NodeUnreachableException {
+        return acquireLock(claim, 0, Optional.empty());
+    }
+
+    /** Appends a record to the run's journal on this host and syncs it to disk. The host's lock must be held. */
+    void appendJournalNote(NodeLockRequest claim, String line) throws NodeUnreachableException;
+
+    /**
+     * Atomically writes a text file, readable only by root, to the run's directory on the host. Replaces any file with
+     * the same name. The host's lock must be held.
+     *
+     * @param name the file name, consisting of letters, digits and dashes
+     */
+    void writeRunFile(NodeLockRequest claim, String name, String text) throws NodeUnreachableException;
+
+    /** Reads a file in the run's directory, or returns empty if it does not exist. Does not require the host's lock. */
+    Optional<String> readRunFile(String run, String name) throws NodeUnreachableException;
+
+    /** Reads a run's journal on this host, and the current holder of the host's lock. Does not require the lock. */
+    NodeJournal readJournal(String run) throws NodeUnreachableException;
+
+    /**
+     * Waits for or stops any unfinished actions that this process sent to the host over an earlier connection. A
+     * command that outlives its shell keeps running. No action sent over the earlier connection can start afterwards.
+     *
+     * @param inDoubt the actions whose outcome is unknown
+     * @return the host's journal after the wait
+     */
+    default NodeJournal awaitPendingActions(ActionBatch inDoubt) throws NodeUnreachableException {
+        return readJournal(inDoubt.run());
+    }
+
+    /**
+     * Records the host's current boot ID, so that {@link NodeJournal#rebooted} reports only later reboots. The host's
+     * lock must be held. Does nothing on a simulated host, which reboots only on request.
+     */
+    default void acknowledgeReboot(NodeLockRequest claim) throws NodeUnreachableException {}
+
+    /**
+     * Returns whether the host's lock and journal persist after this process exits. Returns false for the controller,
+     * which keeps no such state so that the run can be resumed from another machine.
+     */
+    default boolean hasPersistentLockAndJournal() {
+        return true;
+    }
+
+    /** Returns the IDs of the runs that have a directory on this host, in the order in which they first locked it. */
+    List<String> listRuns() throws NodeUnreachableException;
+
+    /**
+     * Returns the directory with the lock and the runs of root, if the directory exists and the user of this connection cannot use it.
+     * The other methods then see only the user's own lock and runs.
+     *
+     * @param run the run that the caller looks for, or {@link #NO_RUN}. The result is empty if the user's own directory has that run.
+     */
+    default Optional<String> findInaccessibleRunDirectory(String run) throws NodeUnreachableException {
+        return Optional.empty();
+    }
+
+    /** Throws if {@link #findInaccessibleRunDirectory} finds a directory. Call this method before reporting that a lock or a run does not exist. */
+    default void requireAccessToRuns(String run) throws NodeUnreachableException {
+        var directory = findInaccessibleRunDirectory(run);
+        if (directory.isPresent()) {
+            throw new NodeUnreachableException(
+                    name() + ": cannot read the lock and the runs in " + directory.get(),
+                    "log in as root, or set `ansible_become: true` without `ansible_become_user` for " + name());
+        }
+    }
+
+    /**
+     * Lists the directories that a finished run has left on this host, including the run's own directory. A simulated
+     * host has none.
+     *
+     * @param directories the directories that the run created, each named after the run
+     */
+    default List<RetainedDirectory> listRetainedDirectories(String run, List<String> directories)
+            throws NodeUnreachableException {
+        return List.of();
+    }
+
+    /**
+     * Deletes the directories that a finished run has left on this host, except for those in use.
+     *
+     * @param named whether the operator has named the run. If not, nothing is deleted if any directory is marked as the
+     *     only copy of data. A directory that contains the marker of another run is never deleted.
+     * @return the directories that remain
+     * @throws NodeUnreachableException if the host is unreachable or the run still holds the host's lock
+     */
+    default List<RetainedDirectory> deleteRetainedDirectories(String run, List<String> directories, boolean named)
+            throws NodeUnreachableException {
+        return List.of();
+    }
+
+    /**
+     * Reads what a finished run retains on this host, and the entries of the other runs in a series.
+     *
+     * @param series a name that consists of lowercase letters, digits and dashes
+     */
+    default RetentionRecords readRetentionRecords(String run, String series) throws NodeUnreachableException {
+        return RetentionRecords.NONE;
+    }
+
+    /**
+     * Adds a finished run to a series on this host. Does nothing on a simulated host.
+     *
+     * @param entry one line that starts with the name of the series and a space
+     * @param directories the directories that the run created, which are deleted when the run expires
+     * @param expired the runs to delete, like {@link #deleteRetainedDirectories} for runs that are not named
+     */
+    default void addToSeries(String run, String entry, List<String> directories, List<String> expired)
+            throws NodeUnreachableException {}
+
+    /** Releases the host's lock and leaves the run's files in place. Succeeds if the lock was already released. */
+    void releaseLock(NodeLockRequest claim) throws NodeUnreachableException;
+
+    /** Evaluates a probe once, without retrying. */
+    ProbeResult evaluateProbe(Probe probe, Duration deadline) throws NodeUnreachableException;
+
+    /** Fails the running action and skips the rest of the batch. May be called from any thread. */
+    void cancel();
+
+    @Override
+    void close();
+
+    /** Executes a read-only action outside of any run, without locking the host or storing anything on it. */
+    default ActionResult executeReadOnlyActionWithoutLock(Action action) {
+        return execute(new ActionBatch("no-run", 1, 0, List.of(action)), (_, _) -> {})
+                .results()
+                .getFirst();
+    }
+}

@@ -1,0 +1,14 @@
+package dev.runbook.engine.transport;
+
+import java.time.Instant;
+
+/**
+ * A request for a host's lock, which identifies the run and the process that executes it.
+ *
+ * @param owner the user as {@code user@host}, shown to anyone who is denied the lock
+ * @param epoch 1 for a new run, incremented whenever another process takes over the run
+ */
+public record NodeLockRequest(String run, long epoch, String owner, Instant since) {
+    /** A text file to store in the run's directory on the host. The name consists of letters, digits and dashes. */
+    public record RunMetadataFile(String name, String text) {}
+}

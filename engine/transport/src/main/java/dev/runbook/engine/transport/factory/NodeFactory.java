@@ -1,0 +1,68 @@
+package dev.runbook.engine.transport.factory;
+
+import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.local.LocalTransport;
+import dev.runbook.engine.transport.shell.HostService;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.engine.transport.shell.SharedFileRegistry;
+import dev.runbook.engine.transport.shell.script.ShellSettings;
+import dev.runbook.engine.transport.shell.wire.NonceGenerator;
+import dev.runbook.engine.transport.ssh.SshConnector;
+import dev.runbook.engine.transport.ssh.SshSettings;
+import java.nio.file.Path;
+
+/** Creates the objects that represent real hosts. No connection is opened until a host is first used. */
+public final class NodeFactory {
+    private final SshConnector ssh;
+    private final ShellSettings shell;
+    private final HostService.Factory[] services;
+    private final SharedFileRegistry shared = new SharedFileRegistry();
+
+    public NodeFactory(SshSettings ssh, ShellSettings shell, HostService.Factory... services) {
+        this.ssh = new SshConnector(ssh);
+        this.shell = shell;
+        this.services = services.clone();
+    }
+
+    public Node createNode(String name, HostConnectionConfig connection) {
+        return switch (connection) {
+            case HostConnectionConfig.SshConnection sshConnection ->
+                new RemoteShellNode(
+                        name,
+                        sshConnection.user(),
+                        sshConnection.become(),
+                        () -> ssh.connect(name, sshConnection),
+                        shell,
+                        shared,
+                        services);
+            case HostConnectionConfig.SimulatedConnection _ ->
+                throw new IllegalArgumentException("cannot create simulated host " + name
+                        + " individually; simulated hosts are created together as a cluster");
+            case HostConnectionConfig.LocalConnection local ->
+                new RemoteShellNode(
+                        name, "the current user", local.become(), LocalTransport::new, shell, shared, services);
+        };
+    }
+
+    /**
+     * Creates a host that runs commands on the local machine as the current user. Its lock and journal are in a
+     * separate temporary directory, so it never blocks another run.
+     */
+    public Node createLocalhostNode(String name) {
+        var directory = Path.of(System.getProperty("java.io.tmpdir"), "runbook-localhost-" + NonceGenerator.generate())
+                .toAbsolutePath();
+        var settings =
+                new ShellSettings(directory.toString(), shell.toolDirectories(), shell.startTimeout(), shell.grace());
+        var node = new RemoteShellNode(
+                name,
+                "the current user",
+                new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
+                LocalTransport::inRootDirectory,
+                settings,
+                shared,
+                services);
+        node.discardRunStateOnClose();
+        return node;
+    }
+}

@@ -1,0 +1,510 @@
+package dev.runbook.engine.transport.shell;
+
+import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.PluginProbe;
+import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.action.ShellCall;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.engine.formats.text.Secrets;
+import dev.runbook.engine.transport.ActionBatch;
+import dev.runbook.engine.transport.ActionListener;
+import dev.runbook.engine.transport.BatchResult;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeJournal;
+import dev.runbook.engine.transport.NodeLockRequest;
+import dev.runbook.engine.transport.NodeLockResult;
+import dev.runbook.engine.transport.RetainedDirectory;
+import dev.runbook.engine.transport.RetentionRecords;
+import dev.runbook.engine.transport.shell.result.ActionResultParser;
+import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
+import dev.runbook.engine.transport.shell.script.PluginScriptLoader;
+import dev.runbook.engine.transport.shell.script.ProbeScriptRenderer;
+import dev.runbook.engine.transport.shell.script.ShellSettings;
+import dev.runbook.engine.transport.shell.wire.Deadline;
+import dev.runbook.engine.transport.shell.wire.HostTransport;
+import dev.runbook.engine.transport.shell.wire.NodeConnection;
+import dev.runbook.engine.transport.shell.wire.NonceGenerator;
+import dev.runbook.engine.transport.shell.wire.PortForwardTunnel;
+import dev.runbook.engine.transport.shell.wire.RemoteShellSession;
+import dev.runbook.engine.transport.shell.wire.ScriptResult;
+import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
+import dev.runbook.engine.transport.shell.wire.ShellLauncher;
+import dev.runbook.engine.transport.shell.wire.Stopwatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A host on which actions run through a remote shell. Connects on first use, and reconnects after a lost connection.
+ */
+public final class RemoteShellNode implements Node {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteShellNode.class);
+
+    private final String name;
+    private final RetryingConnector connector;
+    private final ShellLauncher start;
+    private final ShellSettings settings;
+    private final List<HostService> services;
+    private final SharedFileRegistry shared;
+
+    /** Each reader needs a session, and sshd allows ten on a connection by default (MaxSessions). */
+    private final Semaphore relayPermits = new Semaphore(4, true);
+
+    /** Lets only one thread reconnect. {@link #cancel} and {@link #close} never wait for this lock. */
+    private final Object connectionLock = new Object();
+
+    private volatile @Nullable NodeConnection link;
+    private volatile @Nullable RunningBatch running;
+    private volatile @Nullable RemoteShellSession bulk;
+    private volatile boolean keepsRunState = true;
+    private volatile @Nullable RebootHandler rebooting;
+    private volatile Secrets secrets = Secrets.NONE;
+    private volatile Secrets maskedSecrets = Secrets.NONE;
+
+    /** The state that is needed to cancel a running batch of actions. */
+    private record RunningBatch(String run, String token, NodeConnection link, AtomicBoolean cancelled) {}
+
+    /** Creates a standalone host. The login user name appears only in messages. */
+    public RemoteShellNode(
+            String name,
+            String login,
+            PrivilegeEscalation become,
+            HostTransport.TransportFactory opener,
+            ShellSettings settings,
+            HostService.Factory... services) {
+        this(name, login, become, opener, settings, new SharedFileRegistry(), services);
+    }
+
+    /** Creates one of several hosts of a run. All hosts of the run must use the same registry of shared files. */
+    public RemoteShellNode(
+            String name,
+            String login,
+            PrivilegeEscalation become,
+            HostTransport.TransportFactory opener,
+            ShellSettings settings,
+            SharedFileRegistry shared,
+            HostService.Factory... services) {
+        this.name = name;
+        this.shared = shared;
+        this.connector = new RetryingConnector(name, opener, settings.reconnectTimeout());
+        this.settings = settings;
+        this.start = new ShellLauncher(name, login, become, settings);
+        this.services =
+                Stream.of(services).map(factory -> factory.createService(this)).toList();
+        shared.registerHost(this);
+    }
+
+    @Override
+    public void setSecrets(Secrets values) {
+        secrets = values;
+    }
+
+    @Override
+    public void setMaskedSecrets(Secrets values) {
+        maskedSecrets = values;
+    }
+
+    /** Masks the secrets of this host, and those that the host does not receive. */
+    String maskSecrets(String text) {
+        return maskedSecrets.mask(secrets.mask(text));
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public List<HostQueryResult> query(List<HostQuery> queries, Duration deadline) throws NodeUnreachableException {
+        var watch = Stopwatch.createStarted();
+        var results = runWithShell(shell -> new QueryExecution(shell, secrets, deadline, queries).run());
+        LOG.debug(
+                "{}: answered a batch of queries (size {}) in {} ms",
+                name,
+                queries.size(),
+                watch.elapsed().toMillis());
+        return results;
+    }
+
+    @Override
+    public BatchResult execute(ActionBatch batch, ActionListener listener) {
+        if (batch.actions().isEmpty()) {
+            return new BatchResult(List.of());
+        }
+        var cancelled = new AtomicBoolean();
+        var controllerActions = new LocalActionExecutor(this, shared, settings.grace(), cancelled::get);
+        var watch = Stopwatch.createStarted();
+        ActionBatchExecution execution;
+        NodeConnection current;
+        try {
+            current = ensureConnected();
+            execution = new ActionBatchExecution(
+                    batch,
+                    current.shell(),
+                    controllerActions,
+                    new CommandResultEvaluator(this, current.shell(), shared, batch.run()),
+                    secrets,
+                    this::maskSecrets,
+                    settings.grace(),
+                    listener);
+        } catch (NodeUnreachableException e) {
+            return reportUnsentBatch(ActionResultParser.createNotSentResult(e.getMessage(), watch), listener);
+        } catch (IllegalArgumentException e) {
+            return reportUnsentBatch(ActionResultParser.createRefusedResult(e.getMessage(), watch), listener);
+        }
+        var token = NonceGenerator.generate();
+        running = new RunningBatch(batch.run(), token, current, cancelled);
+        try {
+            execution.run(current.session(), token);
+        } catch (ShellDisconnectedException e) {
+            logLostConnection(e);
+            // The action results already report the lost connection. The next call reconnects to the host.
+            dropConnection();
+        } finally {
+            running = null;
+        }
+        return execution.isRebooting() ? continueAfterReboot(batch, execution.result(), listener) : execution.result();
+    }
+
+    private BatchResult continueAfterReboot(ActionBatch batch, BatchResult before, ActionListener listener) {
+        var reboot = new RebootHandler(this, batch, before, listener);
+        rebooting = reboot;
+        try {
+            return reboot.completeBatch();
+        } finally {
+            rebooting = null;
+        }
+    }
+
+    /** Runs a read-only shell call. Tries to connect only once, because the caller expects the host to be down. */
+    ScriptResult pollWithShellCall(List<String> call, Duration timeout) throws NodeUnreachableException {
+        return poll(_ -> {}, call, timeout);
+    }
+
+    /** Runs a plugin's read-only shell call. Tries to connect only once. */
+    public ScriptResult pollWithShellCall(ShellCall call, Duration timeout) throws NodeUnreachableException {
+        return poll(shell -> shell.require(call), PluginScriptLoader.render(call, secrets), timeout);
+    }
+
+    private ScriptResult poll(Consumer<RemoteShellSession> prepare, List<String> call, Duration timeout)
+            throws NodeUnreachableException {
+        var current = link;
+        if (current == null || !current.shell().isAlive()) {
+            dropConnection();
+            link = connector.connectOnce(start);
+        }
+        return runWithShell(shell -> {
+            prepare.accept(shell);
+            shell.sendScript(BatchScriptRenderer.renderQuery(0, call));
+            return shell.awaitResult(0, Deadline.after(timeout));
+        });
+    }
+
+    @Override
+    public void acknowledgeReboot(NodeLockRequest claim) throws NodeUnreachableException {
+        runWithShell(shell -> new NodeLock(name, shell).acknowledgeReboot(claim));
+    }
+
+    /** Reports a single result for a batch that was never sent, and therefore certainly had no effect. */
+    private static BatchResult reportUnsentBatch(ActionResult result, ActionListener listener) {
+        listener.onFinished(0, result);
+        return new BatchResult(List.of(result));
+    }
+
+    @Override
+    public NodeLockResult acquireLock(
+            NodeLockRequest claim, int records, Optional<NodeLockRequest.RunMetadataFile> text)
+            throws NodeUnreachableException {
+        services.forEach(HostService::onLocking);
+        return runWithShell(shell -> new NodeLock(name, shell).acquireLock(claim, records, text));
+    }
+
+    @Override
+    public void appendJournalNote(NodeLockRequest claim, String line) throws NodeUnreachableException {
+        var session = ensureConnected().session();
+        runWithShell(shell -> new NodeLock(name, shell).appendJournalNote(claim, line, session));
+    }
+
+    @Override
+    public void writeRunFile(NodeLockRequest claim, String fileName, String text) throws NodeUnreachableException {
+        runWithShell(shell -> new NodeLock(name, shell).writeRunFile(claim, fileName, text));
+    }
+
+    @Override
+    public Optional<String> readRunFile(String run, String fileName) throws NodeUnreachableException {
+        return runWithShell(shell -> new NodeLock(name, shell).readRunFile(run, fileName));
+    }
+
+    @Override
+    public NodeJournal readJournal(String run) throws NodeUnreachableException {
+        return runWithShell(shell -> new NodeLock(name, shell).readJournal(run));
+    }
+
+    @Override
+    public NodeJournal awaitPendingActions(ActionBatch inDoubt) throws NodeUnreachableException {
+        var session = ensureConnected().session();
+        return runWithShell(shell -> {
+            var lock = new NodeLock(name, shell);
+            lock.awaitPendingActions(inDoubt, session);
+            return lock.readJournal(inDoubt.run());
+        });
+    }
+
+    @Override
+    public List<String> listRuns() throws NodeUnreachableException {
+        return runWithShell(shell -> new NodeLock(name, shell).listRuns());
+    }
+
+    @Override
+    public Optional<String> findInaccessibleRunDirectory(String run) throws NodeUnreachableException {
+        return runWithShell(shell -> new NodeLock(name, shell).findInaccessibleRunDirectory(run));
+    }
+
+    @Override
+    public List<RetainedDirectory> listRetainedDirectories(String run, List<String> directories)
+            throws NodeUnreachableException {
+        return runWithShell(
+                shell -> new NodeLock(name, shell).readRetainedDirectories("rb_list_retained", run, directories));
+    }
+
+    @Override
+    public List<RetainedDirectory> deleteRetainedDirectories(String run, List<String> directories, boolean named)
+            throws NodeUnreachableException {
+        var function = named ? "rb_remove_named_run" : "rb_remove_unnamed_run";
+        return runWithShell(shell -> new NodeLock(name, shell).readRetainedDirectories(function, run, directories));
+    }
+
+    @Override
+    public RetentionRecords readRetentionRecords(String run, String series) throws NodeUnreachableException {
+        return runWithShell(shell -> new NodeLock(name, shell).readRetentionRecords(run, series));
+    }
+
+    @Override
+    public void addToSeries(String run, String entry, List<String> directories, List<String> expired)
+            throws NodeUnreachableException {
+        runWithShell(shell -> new NodeLock(name, shell).addToSeries(run, entry, directories, expired));
+    }
+
+    @Override
+    public void releaseLock(NodeLockRequest claim) throws NodeUnreachableException {
+        runWithShell(shell -> new NodeLock(name, shell).releaseLock(claim));
+    }
+
+    @Override
+    public ProbeResult evaluateProbe(Probe probe, Duration deadline) throws NodeUnreachableException {
+        if (probe instanceof Probe.HttpsHealthProbe request) {
+            return new HttpsProbe(this)
+                    .checkHttpsEndpoint(request, deadline)
+                    .<ProbeResult>map(ProbeResult.ProbeFailure::new)
+                    .orElseGet(ProbeResult.ProbeSuccess::new);
+        }
+        return probe instanceof PluginProbe plugin && plugin.evaluation() instanceof PluginProbe.ControllerCheck check
+                ? check.evaluate(this, deadline)
+                : evaluateShellProbe(probe, deadline);
+    }
+
+    private ProbeResult evaluateShellProbe(Probe probe, Duration deadline) throws NodeUnreachableException {
+        return runWithShell(shell -> {
+            probe.findShellCall().ifPresent(shell::require);
+            shell.sendScript(BatchScriptRenderer.renderQuery(0, ProbeScriptRenderer.render(probe, secrets)));
+            var outcome = shell.awaitResult(0, Deadline.after(deadline));
+            if (outcome.status() == 0) {
+                return new ProbeResult.ProbeSuccess();
+            }
+            var found = outcome.decodeOutput().strip();
+            return new ProbeResult.ProbeFailure(maskSecrets(found.isEmpty() ? outcome.describeFailure() : found));
+        });
+    }
+
+    @Override
+    public <T> T service(Class<T> type) {
+        return findService(type)
+                .orElseThrow(
+                        () -> new IllegalStateException("host " + name + " has no service of type " + type.getName()));
+    }
+
+    public <T> Optional<T> findService(Class<T> type) {
+        return services.stream().filter(type::isInstance).map(type::cast).findFirst();
+    }
+
+    @Override
+    public void cancel() {
+        connector.abortRetries();
+        cancelRebootWait();
+        var current = running;
+        if (current == null) {
+            return;
+        }
+        current.cancelled().set(true);
+        var transfer = bulk;
+        if (transfer != null) {
+            transfer.close();
+        }
+        try (var side = start.launchShell(current.link().transport(), false)) {
+            side.sendScript(BatchScriptRenderer.renderQuery(0, List.of("rb_cancel", current.run(), current.token())));
+            side.awaitResult(0, Deadline.after(settings.startTimeout()));
+        } catch (NodeUnreachableException | ShellDisconnectedException e) {
+            // A second shell could not be opened to cancel the action. Closing the connection stops the wait, but
+            // leaves the outcome of the action unknown.
+            current.link().close();
+        }
+    }
+
+    @Override
+    public void close() {
+        connector.abortRetries();
+        cancelRebootWait();
+        dropConnection();
+        if (!keepsRunState) {
+            deleteLocalRunDirectory();
+        }
+    }
+
+    /** Makes {@link #close} delete the run directory. Use only for localhost with its own temporary directory. */
+    public void discardRunStateOnClose() {
+        keepsRunState = false;
+    }
+
+    @Override
+    public boolean hasPersistentLockAndJournal() {
+        return keepsRunState;
+    }
+
+    private synchronized void deleteLocalRunDirectory() {
+        var directory = Path.of(settings.runDirectory());
+        if (!Files.exists(directory)) {
+            return;
+        }
+        try (var paths = Files.walk(directory)) {
+            for (var path : paths.toList().reversed()) {
+                Files.deleteIfExists(path);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete the temporary directory " + directory, e);
+        }
+    }
+
+    private void cancelRebootWait() {
+        var reboot = rebooting;
+        if (reboot != null) {
+            reboot.cancel();
+        }
+    }
+
+    private NodeConnection ensureConnected() throws NodeUnreachableException {
+        if (TaskWatchdog.isCurrentTaskAbandoned()) {
+            // The rollback is using the connection.
+            throw new NodeUnreachableException("the action on " + name + " was stopped", "try again");
+        }
+        synchronized (connectionLock) {
+            var current = link;
+            if (current == null || !current.shell().isAlive()) {
+                dropConnection();
+                current = connector.connect(start);
+                link = current;
+            }
+            return current;
+        }
+    }
+
+    private void logLostConnection(ShellDisconnectedException cause) {
+        LOG.warn("{}: the connection was lost: {}", name, maskSecrets(String.valueOf(cause.getMessage())));
+    }
+
+    private void dropConnection() {
+        var current = link;
+        link = null;
+        services.forEach(HostService::onDisconnect);
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    @FunctionalInterface
+    private interface ShellOperation<T> {
+        T apply(RemoteShellSession shell) throws ShellDisconnectedException, NodeUnreachableException;
+    }
+
+    /** Concurrent calls run one at a time, because each would otherwise take the other's responses. */
+    private synchronized <T> T runWithShell(ShellOperation<T> work) throws NodeUnreachableException {
+        try {
+            return work.apply(ensureConnected().shell());
+        } catch (ShellDisconnectedException e) {
+            logLostConnection(e);
+            dropConnection();
+            throw new NodeUnreachableException(
+                    name + " is not responding: " + e.getMessage(),
+                    "check the host and the network connection, then try again");
+        }
+    }
+
+    /** Returns a tunnel that forwards connections through this host to the given address. */
+    public PortForwardTunnel getOrOpenTunnel(String host, int port) throws NodeUnreachableException {
+        return ensureConnected().getOrOpenTunnel(host, port);
+    }
+
+    /** Opens a second shell for bulk data. {@link #cancel} closes this shell. */
+    public RemoteShellSession openBulkShell() throws NodeUnreachableException {
+        var opened = start.launchShell(ensureConnected().transport(), true);
+        bulk = opened;
+        return opened;
+    }
+
+    /** Opens a shell that receives a file. The run can kill the processes of that shell if the transfer fails. */
+    RemoteShellSession openReceivingShell(String run) throws NodeUnreachableException, ShellDisconnectedException {
+        var shell = openBulkShell();
+        try {
+            shell.sendScript(BatchScriptRenderer.renderReceiverStart(run));
+            shell.awaitResult(0, Deadline.after(settings.startTimeout()));
+            return shell;
+        } catch (ShellDisconnectedException e) {
+            shell.close();
+            throw e;
+        }
+    }
+
+    /** Opens another shell on this host's connection, to send a file to another host. May be called from any thread. */
+    RemoteShellSession openAdditionalShell() throws NodeUnreachableException {
+        var current = link;
+        if (current == null || !current.shell().isAlive()) {
+            throw new NodeUnreachableException("host " + name + " is not currently connected", "try again");
+        }
+        return start.launchShell(current.transport(), true);
+    }
+
+    /** Returns how long a transfer to or from this host may make no progress. */
+    public Duration stallLimit() {
+        return settings.stallLimit();
+    }
+
+    /** Returns the permits for reading files for other hosts. */
+    Semaphore relayPermits() {
+        return relayPermits;
+    }
+
+    /** Returns another host of the same run. */
+    public Optional<RemoteShellNode> findPeer(String host) {
+        return shared.findNode(host);
+    }
+
+    Optional<ShellCall> findTimeoutDiagnosis(Probe probe) {
+        return services.stream()
+                .flatMap(service -> service.findTimeoutDiagnosis(probe).stream())
+                .findFirst();
+    }
+}

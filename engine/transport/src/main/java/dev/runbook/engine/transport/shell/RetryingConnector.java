@@ -1,0 +1,78 @@
+package dev.runbook.engine.transport.shell;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.transport.LoginRejectedException;
+import dev.runbook.engine.transport.shell.wire.Deadline;
+import dev.runbook.engine.transport.shell.wire.HostTransport;
+import dev.runbook.engine.transport.shell.wire.NodeConnection;
+import dev.runbook.engine.transport.shell.wire.ShellLauncher;
+import java.time.Duration;
+
+/**
+ * Connects to a host, with retries. A host that was previously reachable is retried for a while, because the host or
+ * its sshd may be restarting. Once the retries have timed out, later failures are reported immediately, so that the
+ * other hosts are not delayed again.
+ */
+final class RetryingConnector {
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    /**
+     * The retry delay after a rejected login. sshd adds a penalty of this length for each failed login, and blocks the
+     * address once several penalties have accumulated.
+     */
+    private static final Duration RETRY_DELAY_AFTER_REJECTED_LOGIN = Duration.ofSeconds(5);
+
+    private final String name;
+    private final HostTransport.TransportFactory opener;
+    private final Duration retryTimeout;
+
+    private volatile boolean previouslyReachable;
+    private volatile boolean aborted;
+
+    /** Creates a connector that retries a previously reachable host for up to {@code retryTimeout}. */
+    RetryingConnector(String name, HostTransport.TransportFactory opener, Duration retryTimeout) {
+        this.name = name;
+        this.opener = opener;
+        this.retryTimeout = retryTimeout;
+    }
+
+    void abortRetries() {
+        aborted = true;
+    }
+
+    NodeConnection connectOnce(ShellLauncher start) throws NodeUnreachableException {
+        return NodeConnection.open(opener, start);
+    }
+
+    NodeConnection connect(ShellLauncher start) throws NodeUnreachableException {
+        aborted = false;
+        var retryDeadline = Deadline.after(previouslyReachable ? retryTimeout : Duration.ZERO);
+        while (true) {
+            Duration delay;
+            try {
+                var opened = NodeConnection.open(opener, start);
+                previouslyReachable = true;
+                return opened;
+            } catch (NodeUnreachableException e) {
+                delay = e instanceof LoginRejectedException ? RETRY_DELAY_AFTER_REJECTED_LOGIN : RETRY_DELAY;
+                if (aborted) {
+                    throw e;
+                }
+                if (retryDeadline.remainingTime().compareTo(delay) < 0) {
+                    previouslyReachable = false;
+                    throw e;
+                }
+            }
+            sleepBeforeRetry(delay);
+        }
+    }
+
+    private void sleepBeforeRetry(Duration delay) throws NodeUnreachableException {
+        try {
+            Thread.sleep(delay);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NodeUnreachableException(name + ": interrupted while waiting to reconnect", "try again");
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.runbook.engine.transport.shell.script;
+
+import dev.runbook.api.action.CommandOptions;
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.model.SecretMasker;
+import dev.runbook.api.model.SecretText;
+import dev.runbook.engine.formats.text.Secrets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Renders a command as a call to a function of the shell library. Secrets appear only in the arguments of shell
+ * functions, which are not visible in the process list.
+ */
+final class CommandScriptRenderer {
+    private CommandScriptRenderer() {}
+
+    static List<String> render(RunCommandAction command, Secrets secrets) {
+        var call = ScriptArguments.concatArguments(
+                List.of(
+                        "rb_run_command",
+                        ScriptArguments.formatSeconds(command.deadline()),
+                        command.workingDirectory().orElse("")),
+                command.argv());
+        return command.options()
+                .map(options -> ScriptArguments.concatArguments(renderCommandOptions(options, secrets), call))
+                .orElse(call);
+    }
+
+    private static List<String> renderCommandOptions(CommandOptions options, Secrets secrets) {
+        return List.of(
+                "rb_with_options",
+                options.resultName().map(ScriptArguments::validateName).orElse(""),
+                options.okCodes().stream().map(String::valueOf).collect(Collectors.joining(" ")),
+                options.retry().isPresent() ? "retried" : "",
+                options.discardsOutput() ? "d" : renderSecretMaskingScript(secrets),
+                renderEnvironment(options.environment(), secrets),
+                options.request()
+                        .map(request -> renderCurlConfig(request, secrets) + "compressed\n")
+                        .orElse(""));
+    }
+
+    /** Returns a sed script that masks the secrets, or an empty string if there are none. */
+    private static String renderSecretMaskingScript(Secrets secrets) {
+        return secrets.listMaskedStrings().stream()
+                .map(text -> "s/" + text.replaceAll("[\\\\/.*\\[^$]", "\\\\$0") + "/" + SecretMasker.MASK + "/g")
+                .collect(Collectors.joining("\n"));
+    }
+
+    static String renderEnvironment(Map<String, SecretText> environment, Secrets secrets) {
+        return environment.entrySet().stream()
+                .map(variable -> ShellQuoter.quote(
+                        variable.getKey() + "=" + secrets.substituteSecretValues(variable.getValue())))
+                .collect(Collectors.joining(" "));
+    }
+
+    static String renderCurlConfig(CommandOptions.HttpRequest request, Secrets secrets) {
+        var config = new StringBuilder(renderCurlOption(
+                "url", secrets.substituteSecretValues(request.url()).strip()));
+        request.headers().forEach((name, text) -> {
+            var value = secrets.substituteSecretValues(text).strip();
+            if (value.lines().count() > 1 || name.startsWith("@")) {
+                throw new IllegalArgumentException("HTTP header " + name + " must be a single line");
+            }
+            // curl removes a header that has a colon but no value.
+            config.append(renderCurlOption("header", value.isEmpty() ? name + ";" : name + ": " + value));
+        });
+        request.body()
+                .ifPresent(body -> config.append(renderCurlOption("data-raw", secrets.substituteSecretValues(body))));
+        return config.toString();
+    }
+
+    private static String renderCurlOption(String name, String value) {
+        var escaped = value.replace("\\", "\\\\")
+                .replace("\"", "\\\"")
+                .replace("\n", "\\n")
+                .replace("\r", "\\r");
+        return name + " = \"" + escaped + "\"\n";
+    }
+}

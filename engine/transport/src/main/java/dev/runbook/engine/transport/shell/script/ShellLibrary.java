@@ -1,0 +1,76 @@
+package dev.runbook.engine.transport.shell.script;
+
+import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.model.ConfigurationConventions;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The library of shell functions that the generated scripts call. It is sent to every remote shell at startup. */
+public final class ShellLibrary {
+    private static final String FUNCTIONS = Stream.of(
+                    "core.sh",
+                    "batch.sh",
+                    "lock.sh",
+                    "commands.sh",
+                    "results.sh",
+                    "journal.sh",
+                    "cleanup.sh",
+                    "entries.sh",
+                    "files.sh",
+                    "path-records.sh",
+                    "path-holdings.sh",
+                    "path-staging.sh",
+                    "path-attributes.sh",
+                    "path-actions.sh",
+                    "path-undo.sh",
+                    "path-undo-attributes.sh",
+                    "path-retention.sh",
+                    "contents.sh",
+                    "trees.sh",
+                    "archives.sh",
+                    "transfer.sh",
+                    "download.sh",
+                    "services.sh",
+                    "reboot.sh",
+                    "probes.sh",
+                    "queries.sh",
+                    "plugins.sh")
+            .map(ShellLibrary::loadScript)
+            .collect(Collectors.joining("\n"));
+    private static final String START = loadScript("init.sh");
+
+    private ShellLibrary() {}
+
+    static String functionDefinitions() {
+        return FUNCTIONS;
+    }
+
+    /** Returns the initialization script for a new shell. */
+    public static String buildInitScript(ShellSettings settings) {
+        var tools = String.join(":", settings.toolDirectories());
+        return FUNCTIONS
+                + "\nrb_root=" + ShellQuoter.quote(settings.runDirectory())
+                + "\nrb_config_paths=" + quoteAsLines(ConfigurationConventions::configurationPaths)
+                + "\nrb_service_names=" + quoteAsLines(ConfigurationConventions::serviceNames)
+                + (tools.isEmpty() ? "" : "\nPATH=" + ShellQuoter.quote(tools) + ":$PATH")
+                + "\n" + START;
+    }
+
+    private static String quoteAsLines(Function<ConfigurationConventions, List<String>> values) {
+        return ShellQuoter.quote(ConfigurationConventions.INSTALLED.stream()
+                .map(values)
+                .flatMap(List::stream)
+                .collect(Collectors.joining("\n")));
+    }
+
+    /** Reads a script without its comment lines, which are a quarter of its size. Directives for ShellCheck stay. */
+    private static String loadScript(String name) {
+        return ShellScript.of(ShellLibrary.class, name)
+                .readText()
+                .lines()
+                .filter(line -> !line.stripLeading().startsWith("#") || line.contains("# shellcheck "))
+                .collect(Collectors.joining("\n", "", "\n"));
+    }
+}

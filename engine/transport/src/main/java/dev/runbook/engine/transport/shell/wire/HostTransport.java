@@ -1,0 +1,26 @@
+package dev.runbook.engine.transport.shell.wire;
+
+import dev.runbook.api.action.NodeUnreachableException;
+
+/** A connection to a host, which can start processes and open TCP connections from that host. */
+public interface HostTransport extends AutoCloseable {
+    /** Opens a connection to a host. Called again after the connection is lost. */
+    @FunctionalInterface
+    interface TransportFactory {
+        HostTransport open() throws NodeUnreachableException;
+    }
+
+    /**
+     * Starts a process on the host.
+     *
+     * @param command the command line for the host's login shell
+     * @param bulk whether to optimize for large transfers, so that a high-latency link stays saturated
+     */
+    RemoteProcessChannel start(String command, boolean bulk) throws NodeUnreachableException;
+
+    /** Opens a local loopback port whose connections are forwarded through the host. */
+    PortForwardTunnel openTunnel(String host, int port) throws NodeUnreachableException;
+
+    @Override
+    void close();
+}

@@ -1,0 +1,112 @@
+package dev.runbook.engine.transport.shell.wire;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.engine.transport.shell.script.LoginShellCommandBuilder;
+import dev.runbook.engine.transport.shell.script.ShellLibrary;
+import dev.runbook.engine.transport.shell.script.ShellSettings;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Starts a shell with the requested privileges. If sudo needs the login user's password, it is passed only over the
+ * shell's input stream.
+ */
+public record ShellLauncher(String host, String login, PrivilegeEscalation become, ShellSettings settings) {
+    private static final String ADD_PASSWORD =
+            "provide the password with -K, --become-password-file FILE, --become-password-command COMMAND or"
+                    + " RUNBOOK_BECOME_PASSWORD";
+
+    public RemoteShellSession launchShell(HostTransport transport, boolean bulk) throws NodeUnreachableException {
+        var token = NonceGenerator.generate();
+        var shell = new RemoteShellSession(
+                transport.start(LoginShellCommandBuilder.render(become, token), bulk),
+                token,
+                NonceGenerator.generate());
+        var deadline = Deadline.after(settings.startTimeout());
+        try {
+            switch (become) {
+                // Without sudo, no password prompt can consume the input, so the helper functions can be sent before
+                // the shell is ready.
+                case PrivilegeEscalation.NoPrivilegeEscalation() -> {
+                    initializeShell(shell);
+                    awaitReady(shell, deadline);
+                }
+                case PrivilegeEscalation.SudoEscalation _ -> {
+                    awaitReady(shell, deadline);
+                    initializeShell(shell);
+                }
+            }
+            shell.awaitMarker("prepared", deadline);
+            return shell;
+        } catch (ShellDisconnectedException e) {
+            shell.close();
+            throw toStartupError(e.getMessage() == null ? "" : e.getMessage());
+        } catch (NodeUnreachableException e) {
+            shell.close();
+            throw e;
+        }
+    }
+
+    private void initializeShell(RemoteShellSession shell) {
+        shell.sendNonce();
+        shell.sendScript(ShellLibrary.buildInitScript(settings));
+    }
+
+    private void awaitReady(RemoteShellSession shell, Deadline deadline)
+            throws ShellDisconnectedException, NodeUnreachableException {
+        var sent = false;
+        while (true) {
+            var mark = shell.readNextMarker(deadline);
+            if (mark.hasType(ShellOutputFrameReader.READY)) {
+                return;
+            }
+            if (mark.hasType("password")) {
+                if (sent) {
+                    throw createWrongPasswordError();
+                }
+                sent = true;
+                var password = encodePassword();
+                shell.writeToStandardInput(password);
+            }
+        }
+    }
+
+    private byte[] encodePassword() throws NodeUnreachableException {
+        if (become instanceof PrivilegeEscalation.SudoEscalation sudo
+                && sudo.password().isPresent()) {
+            return (sudo.password().get().reveal() + "\n").getBytes(StandardCharsets.UTF_8);
+        }
+        throw createMissingPasswordError();
+    }
+
+    private NodeUnreachableException createMissingPasswordError() {
+        return new NodeUnreachableException(
+                "sudo requires a password for " + login + " on " + host + ", but none was provided", ADD_PASSWORD);
+    }
+
+    private NodeUnreachableException createWrongPasswordError() {
+        return new NodeUnreachableException(
+                "sudo rejected the password for " + login + " on " + host,
+                "check the password provided with -K, --become-password-file, --become-password-command,"
+                        + " RUNBOOK_BECOME_PASSWORD or ansible_become_password");
+    }
+
+    private NodeUnreachableException toStartupError(String output) {
+        if (become instanceof PrivilegeEscalation.SudoEscalation) {
+            // Each condition below checks for two error messages: the first is printed by sudo and the second by
+            // sudo-rs.
+            if (output.contains("incorrect password") || output.contains("incorrect authentication")) {
+                return createWrongPasswordError();
+            }
+            if (output.contains("password is required") || output.contains("authentication is required")) {
+                return createMissingPasswordError();
+            }
+            return new NodeUnreachableException(
+                    "sudo failed to start a shell on " + host + ": " + output,
+                    "run `sudo -v` on the host as the SSH login user, and check the sudoers configuration");
+        }
+        return new NodeUnreachableException(
+                "failed to start a shell on " + host + ": " + output,
+                "make sure that the login user has a POSIX shell and coreutils; try running `sh -c true` on the host");
+    }
+}

@@ -1,0 +1,135 @@
+package dev.runbook.engine.transport.ssh;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.transport.local.LocalTransport;
+import dev.runbook.engine.transport.shell.wire.RemoteProcessChannel;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import net.schmizz.sshj.SSHClient;
+
+/** An SSH client that also closes the jump host connections or the ProxyCommand process that it connects through. */
+final class JumpHostSshClient extends SSHClient {
+    private final HostConnectionConfig.SshConnection host;
+    private final Optional<SSHClient> jumpClient;
+    private final Optional<ProxyCommand> proxyCommand;
+
+    JumpHostSshClient(SshTarget target, Optional<SSHClient> jumpClient) {
+        super(new SshConfig());
+        this.host = target.host();
+        this.jumpClient = jumpClient;
+        this.proxyCommand = target.proxyCommand().map(ProxyCommand::new);
+        setSocketFactory(new NoDelaySocketFactory());
+        // Disable the socket's connect timeout, because a socket that was connected with a timeout makes three system
+        // calls per packet. ConnectDeadline enforces the timeout instead.
+        setConnectTimeout(0);
+    }
+
+    void dial(ConnectDeadline deadline, Duration timeout) throws IOException {
+        if (proxyCommand.isPresent()) {
+            deadline.start(timeout, proxyCommand.get()::close);
+            var streams = proxyCommand.get().start();
+            connectVia(streams.output(), streams.input());
+        } else if (jumpClient.isPresent()) {
+            var jumpChannel = jumpClient.get().newDirectConnection(host.address(), host.port());
+            deadline.start(timeout, jumpChannel::close);
+            connectVia(jumpChannel);
+        } else {
+            deadline.start(timeout, () -> getSocket().close());
+            connect(host.address(), host.port());
+        }
+    }
+
+    String describeProxyErrors() {
+        return proxyCommand.map(ProxyCommand::describeErrors).orElse("");
+    }
+
+    /** Returns the real host name. Otherwise, sshj would look up the key of localhost when ProxyCommand is used. */
+    @Override
+    public String getRemoteHostname() {
+        return host.address();
+    }
+
+    @Override
+    public int getRemotePort() {
+        return host.port();
+    }
+
+    /** Closes this connection before the jump host connections, because its channel runs through them. */
+    @Override
+    public void disconnect() throws IOException {
+        try {
+            super.disconnect();
+        } finally {
+            proxyCommand.ifPresent(ProxyCommand::close);
+            if (jumpClient.isPresent()) {
+                jumpClient.get().disconnect();
+            }
+        }
+    }
+
+    /** A local process whose standard streams carry an SSH connection, like OpenSSH's ProxyCommand. */
+    private static final class ProxyCommand {
+        private static final int MAX_ERROR_LENGTH = 500;
+        private static final Duration OUTPUT_DRAIN_TIMEOUT = Duration.ofSeconds(1);
+
+        private final LocalTransport localTransport = new LocalTransport();
+        private final String command;
+        private volatile String errors = "";
+        private volatile Thread errorReader = Thread.ofPlatform().unstarted(() -> {});
+
+        /** Creates a proxy from a ProxyCommand value in which tokens such as {@code %h} are already expanded. */
+        ProxyCommand(String command) {
+            this.command = command;
+        }
+
+        /** Formats the most recent standard error output of the ProxyCommand process for use in an error message. */
+        String describeErrors() {
+            try {
+                // Output that the process wrote before exiting may not have been read yet.
+                errorReader.join(OUTPUT_DRAIN_TIMEOUT);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            var last = errors.strip();
+            return "; ProxyCommand error output: " + (last.isEmpty() ? "(none)" : last);
+        }
+
+        RemoteProcessChannel start() throws IOException {
+            try {
+                var process = localTransport.start("exec " + command, true);
+                errorReader = Thread.ofPlatform()
+                        .daemon()
+                        .name("proxy-command-errors")
+                        .start(() -> readErrorOutput(process.errors()));
+                return process;
+            } catch (NodeUnreachableException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        }
+
+        void close() {
+            localTransport.close();
+        }
+
+        private void readErrorOutput(InputStream stream) {
+            try (stream) {
+                var reader = new InputStreamReader(stream, StandardCharsets.UTF_8);
+                var buffer = new char[1024];
+                for (var count = reader.read(buffer); count >= 0; count = reader.read(buffer)) {
+                    // Keep only the end of the error output, because a process such as ssh -v may write output for
+                    // hours.
+                    var text = (errors + new String(buffer, 0, count)).replaceAll("\\s+", " ");
+                    errors = text.substring(Math.max(0, text.length() - MAX_ERROR_LENGTH));
+                }
+            } catch (IOException ended) {
+                // The process has exited, so there is no more output to read.
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,274 @@
+package dev.runbook.engine.transport.ssh;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.transport.LoginRejectedException;
+import dev.runbook.engine.transport.local.LocalTransport;
+import dev.runbook.engine.transport.shell.script.ShellQuoter;
+import dev.runbook.engine.transport.shell.wire.HostTransport;
+import dev.runbook.engine.transport.shell.wire.PortForwardTunnel;
+import dev.runbook.engine.transport.shell.wire.ProcessTermination;
+import dev.runbook.engine.transport.shell.wire.RemoteProcessChannel;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A transport whose channels share one ControlMaster connection of the system's {@code ssh}. Used for GSSAPI and other
+ * features that sshj does not support.
+ */
+record OpenSshTransport(String node, Path socket, RemoteProcessChannel master, LocalTransport localTransport)
+        implements HostTransport {
+    /** The extra time allowed for an SSH login, because a hardware security key may wait for the user to touch it. */
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The exit status of ssh when the connection failed rather than the remote command. */
+    private static final int CONNECTION_FAILED = 255;
+
+    /**
+     * The offset that Java adds to the signal number to form the exit status of a killed process. A higher exit status
+     * is reported as termination by a signal.
+     */
+    private static final int SIGNAL_STATUS_OFFSET = 128;
+
+    /** Extracts the fingerprint and the known_hosts location from ssh's long warning about a changed host key. */
+    private static final Pattern CHANGED_KEY =
+            Pattern.compile("(?s)(?<shown>SHA256:[^; ]+?)\\.?;.*Offending \\S+ key in (?<place>[^;]+)");
+
+    /** Runs the SSH master connection until standard input closes, so that it is cleaned up when the JVM exits. */
+    private static final String MASTER_SCRIPT = """
+        rb_directory=$1
+        shift
+        trap : HUP INT TERM
+        exec 3<&0
+        "$@" </dev/null 3<&- 2>"$rb_directory/errors" &
+        rb_master=$!
+        { cat <&3; kill "$rb_master"; } >/dev/null 2>&1 &
+        while kill -0 "$rb_master" 2>/dev/null; do wait "$rb_master" || :; done
+        cat "$rb_directory/errors"
+        rm -r "$rb_directory"
+        """;
+
+    static OpenSshTransport open(String node, List<SshTarget> route, SshSettings settings)
+            throws NodeUnreachableException {
+        var localTransport = new LocalTransport();
+        var timeout = settings.connectTimeout().multipliedBy(route.size()).plus(LOGIN_TIMEOUT);
+        var deadline = new ConnectDeadline();
+        try (deadline) {
+            // The path of a Unix socket is limited to about 100 characters.
+            var directory = Files.createTempDirectory("rb");
+            var socket = directory.resolve("s");
+            var commandLine = new ArrayList<>(List.of("sh", "-c", MASTER_SCRIPT, "sh", directory.toString()));
+            commandLine.addAll(new OpenSshCommand(settings, route)
+                    .buildCommandLine(List.of(
+                            "-MNTS",
+                            socket.toString(),
+                            "-oControlPersist=no",
+                            "-oClearAllForwardings=yes",
+                            "-oPermitLocalCommand=yes",
+                            "-oLocalCommand=echo ready")));
+            var master = start(localTransport, commandLine, false);
+            deadline.start(timeout, master::close);
+            var outputLines = new ArrayList<String>();
+            var output = new BufferedReader(new InputStreamReader(master.output(), StandardCharsets.UTF_8));
+            for (var line = output.readLine(); line != null; line = output.readLine()) {
+                if (line.equals("ready")) {
+                    return new OpenSshTransport(node, socket, master, localTransport);
+                }
+                if (!line.isBlank()) {
+                    outputLines.add(line.strip());
+                }
+            }
+            master.close();
+            throw createConnectionError(
+                    node,
+                    route,
+                    deadline.hasExpired()
+                            ? "the SSH login timed out after " + timeout.toSeconds() + " s"
+                            : String.join("; ", outputLines));
+        } catch (IOException e) {
+            throw createConnectionError(node, route, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static NodeUnreachableException createConnectionError(String node, List<SshTarget> route, String reason) {
+        var host = route.getLast().host();
+        var summary = node + ": ssh failed to connect to " + host.address() + " port " + host.port() + ": ";
+        var changed = CHANGED_KEY.matcher(reason);
+        if (changed.find()) {
+            return new NodeUnreachableException(
+                    summary + "the host or a jump host presented a host key (" + changed.group("shown")
+                            + ") that does not match " + changed.group("place"),
+                    "this could be a man-in-the-middle attack. If the host was reinstalled, remove its old key from"
+                            + " the known_hosts file and verify the new fingerprint on the host's console");
+        }
+        var jumps =
+                route.subList(0, route.size() - 1).stream().map(SshTarget::host).toList();
+        var hint = "check that `" + SshCommandHints.buildLoginCommand(host, jumps)
+                + "` logs in from this machine without prompting";
+        // When sshd rate-limits an address, ssh reports only a key exchange error and not the message from sshd.
+        if (reason.contains("kex_exchange_identification")) {
+            // ssh does not report which host closed the connection, so it may have been a jump host.
+            return new LoginRejectedException(
+                            summary + reason,
+                            "if earlier logins from this machine failed, " + SshConnector.RATE_LIMIT_HINT
+                                    + ". Otherwise, " + hint)
+                    .asJumpHostRejection();
+        }
+        if (!reason.contains("Permission denied")) {
+            return new NodeUnreachableException(summary + reason, hint);
+        }
+        var refused = new LoginRejectedException(summary + reason, hint);
+        return reason.contains("@" + host.address() + ": Permission denied") ? refused : refused.asJumpHostRejection();
+    }
+
+    @Override
+    public RemoteProcessChannel start(String command, boolean bulk) throws NodeUnreachableException {
+        // ProxyCommand=false prevents ssh from opening a new connection if the master has exited.
+        var commandLine = List.of(
+                "ssh", "-F", "none", "-S", socket.toString(), "-o", "ProxyCommand=false", "-T", node, "--", command);
+        return new MultiplexedSession(start(localTransport, commandLine, bulk));
+    }
+
+    private static RemoteProcessChannel start(LocalTransport localTransport, List<String> commandLine, boolean bulk)
+            throws NodeUnreachableException {
+        return localTransport.start("exec " + ShellQuoter.quoteAll(commandLine), bulk);
+    }
+
+    /** Opens a tunnel through a relay process on the host, because ssh does not report why port forwarding failed. */
+    @Override
+    public PortForwardTunnel openTunnel(String host, int port) throws NodeUnreachableException {
+        return SshTunnel.open(node, host, port, () -> SshTcpRelay.open(command -> start(command, true), host, port));
+    }
+
+    @Override
+    public void close() {
+        localTransport.close();
+        master.close();
+    }
+
+    private record MultiplexedSession(RemoteProcessChannel process) implements RemoteProcessChannel {
+        @Override
+        public OutputStream input() {
+            return process.input();
+        }
+
+        @Override
+        public InputStream output() {
+            return process.output();
+        }
+
+        @Override
+        public InputStream errors() {
+            return process.errors();
+        }
+
+        @Override
+        public ProcessTermination awaitTermination(Duration timeout) {
+            return switch (process.awaitTermination(timeout)) {
+                case ProcessTermination.NormalExit exited -> exited;
+                case ProcessTermination.SignalExit(var signal) -> {
+                    var status = SIGNAL_STATUS_OFFSET + Integer.parseInt(signal);
+                    yield status == CONNECTION_FAILED
+                            ? new ProcessTermination.UnknownExit()
+                            : new ProcessTermination.NormalExit(status);
+                }
+                case ProcessTermination.UnknownExit lost -> lost;
+            };
+        }
+
+        @Override
+        public void close() {
+            process.close();
+        }
+    }
+
+    /**
+     * Builds the command line with which the system's {@code ssh} connects to a host through its jump hosts.
+     * {@code ssh} still reads the user's configuration, but the options given first on this command line take
+     * precedence.
+     */
+    private record OpenSshCommand(SshSettings settings, List<SshTarget> route) {
+        private static final int SERVER_ALIVE_COUNT_MAX = 3;
+
+        /**
+         * The options that are removed from the user's ssh arguments. ssh rejects -J together with the ProxyCommand
+         * that defines the route, and a later -S would override the control socket.
+         */
+        private static final Set<String> RESERVED_OPTIONS = Set.of("-J", "-S");
+
+        /** Returns the ssh command line, with the host as the last argument. */
+        List<String> buildCommandLine(List<String> extraArguments) {
+            var target = route.getLast();
+            var host = target.host();
+            var commandLine = new ArrayList<>(List.of("ssh"));
+            commandLine.addAll(extraArguments);
+            addOption(commandLine, "BatchMode=yes");
+            // Host keys are also checked for jump hosts, regardless of the user's SSH configuration.
+            addOption(commandLine, "StrictHostKeyChecking=" + (settings.acceptNew() ? "accept-new" : "yes"));
+            addOption(commandLine, "UserKnownHostsFile=" + quotePaths(target.knownHosts()));
+            addOption(commandLine, "GlobalKnownHostsFile=/dev/null");
+            addOption(commandLine, "ConnectTimeout=" + settings.connectTimeout().toSeconds());
+            addOption(
+                    commandLine,
+                    "ServerAliveInterval=" + Math.max(1, settings.keepAlive().toSeconds()));
+            addOption(commandLine, "ServerAliveCountMax=" + SERVER_ALIVE_COUNT_MAX);
+            if (route.size() > 1) {
+                var jumpCommand =
+                        new OpenSshCommand(settings, route.subList(0, route.size() - 1)).buildCommandLine(List.of());
+                var jump = jumpCommand.removeLast();
+                addOption(
+                        commandLine,
+                        "ProxyCommand=" + ShellQuoter.quoteAll(jumpCommand).replace("%", "%%") + " -W '[%h]:%p' "
+                                + ShellQuoter.quote(jump).replace("%", "%%"));
+            }
+            host.keys().forEach(key -> commandLine.addAll(List.of("-i", key.toString())));
+            if (settings.openSsh().isPresent() && !host.arguments().isEmpty()) {
+                addUserSshArguments(commandLine, host);
+            } else {
+                target.agent().ifPresent(socket -> addOption(commandLine, "IdentityAgent=" + socket));
+                commandLine.addAll(
+                        List.of("-F", "none", "-p", Integer.toString(host.port()), "-l", host.user(), host.address()));
+            }
+            return commandLine;
+        }
+
+        private void addUserSshArguments(List<String> commandLine, HostConnectionConfig.SshConnection host) {
+            if (host.keys().isEmpty() && settings.hasCustomKeys()) {
+                settings.defaultKeys().forEach(key -> commandLine.addAll(List.of("-i", key.toString())));
+            }
+            if (!host.arguments().contains("-F")) {
+                settings.openSsh()
+                        .flatMap(SshSettings.OpenSshConfigLocation::file)
+                        .ifPresent(file -> commandLine.addAll(List.of("-F", file.toString())));
+            }
+            for (var arguments = host.arguments().iterator(); arguments.hasNext(); ) {
+                var argument = arguments.next();
+                if (RESERVED_OPTIONS.contains(argument) && arguments.hasNext()) {
+                    arguments.next();
+                } else if (RESERVED_OPTIONS.stream().noneMatch(argument::startsWith)) {
+                    commandLine.add(argument);
+                }
+            }
+        }
+
+        private static void addOption(List<String> commandLine, String option) {
+            commandLine.addAll(List.of("-o", option));
+        }
+
+        private static String quotePaths(List<Path> files) {
+            return files.stream().map(file -> "\"" + file + "\"").collect(Collectors.joining(" "));
+        }
+    }
+}

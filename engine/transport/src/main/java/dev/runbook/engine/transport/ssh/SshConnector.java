@@ -1,0 +1,191 @@
+package dev.runbook.engine.transport.ssh;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig.SshConnection;
+import dev.runbook.engine.transport.LoginRejectedException;
+import dev.runbook.engine.transport.shell.wire.HostTransport;
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import net.schmizz.keepalive.KeepAliveRunner;
+import net.schmizz.sshj.SSHClient;
+import net.schmizz.sshj.userauth.UserAuthException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens SSH connections, through any jump hosts. All hosts share one instance, which caches decrypted keys. */
+public final class SshConnector {
+    private static final Logger LOG = LoggerFactory.getLogger(SshConnector.class);
+
+    /** The hint for OpenSSH's rate limits: MaxStartups, and PerSourcePenalties since version 9.8. */
+    static final String RATE_LIMIT_HINT =
+            "wait a minute, then try once more; sshd rejects connections for 15 s to 10 min after failed logins, and"
+                    + " while too many logins are in progress";
+
+    /** Matches sshj's error for a failed negotiation, which lists the algorithms of both sides. */
+    private static final Pattern NO_COMMON_ALGORITHM =
+            Pattern.compile("Unable to reach a settlement of \\w+: \\[(?<preferred>[^,]+),.*] and \\[(?<server>.*)]");
+
+    private final SshSettings settings;
+    private final JumpHostResolver routes;
+    private final PrivateKeyLoader keys = new PrivateKeyLoader();
+
+    public SshConnector(SshSettings settings) {
+        this.settings = settings;
+        this.routes = new JumpHostResolver(settings);
+    }
+
+    /** Connects to each jump host and then to the target host. Verifies the host key and logs in at every hop. */
+    public HostTransport connect(String node, SshConnection ssh) throws NodeUnreachableException {
+        return switch (ssh.client()) {
+            case BUILT_IN -> new SshTransport(node, login(node, ssh));
+            case OPENSSH -> OpenSshTransport.open(node, routes.resolveRoute(ssh), settings);
+        };
+    }
+
+    /**
+     * Opens an authenticated SSH connection for direct use, such as SFTP. The caller must close the client, which also
+     * closes the jump host connections. The {@code host} parameter appears in error messages.
+     */
+    public SSHClient login(String host, SshConnection ssh) throws NodeUnreachableException {
+        Optional<SSHClient> last = Optional.empty();
+        try {
+            var route = routes.resolveRoute(ssh);
+            for (int i = 0; i < route.size(); i++) {
+                var hop = route.get(i);
+                var precedingJumps =
+                        route.subList(0, i).stream().map(SshTarget::host).toList();
+                var isJump = i < route.size() - 1;
+                var name = isJump ? "jump host " + hop.host().address() + " for " + host : host;
+                try {
+                    last = Optional.of(connectToHost(name, hop, precedingJumps, last));
+                } catch (LoginRejectedException e) {
+                    throw isJump ? e.asJumpHostRejection() : e;
+                }
+            }
+            return last.orElseThrow();
+        } catch (NodeUnreachableException e) {
+            last.ifPresent(SshTransport::disconnect);
+            throw e;
+        }
+    }
+
+    private SSHClient connectToHost(
+            String node, SshTarget target, List<SshConnection> jumps, Optional<SSHClient> jumpClient)
+            throws NodeUnreachableException {
+        var credentials = SshCredentials.of(target, settings, keys);
+        if (credentials.methods().isEmpty()) {
+            throw new NodeUnreachableException(
+                    node + ": no SSH credentials are available" + describeSkippedKeys(credentials),
+                    "specify a key with ansible_ssh_private_key_file, or load a key into ssh-agent");
+        }
+        LOG.debug(
+                "{}: connecting to {} port {} as {}",
+                node,
+                target.host().address(),
+                target.host().port(),
+                target.host().user());
+        var client = new JumpHostSshClient(target, jumpClient);
+        try {
+            openConnection(node, client, target, jumps, jumpClient);
+            authenticate(node, client, target.host(), credentials);
+            return client;
+        } catch (NodeUnreachableException e) {
+            SshTransport.disconnect(client);
+            throw e;
+        }
+    }
+
+    private void openConnection(
+            String node,
+            JumpHostSshClient client,
+            SshTarget target,
+            List<SshConnection> jumps,
+            Optional<SSHClient> jumpClient)
+            throws NodeUnreachableException {
+        var ssh = target.host();
+        var timeout = (int) settings.connectTimeout().toMillis();
+        var keepAlive = client.getConnection().getKeepAlive();
+        // Set the keep-alive interval before connecting, or sshj does not start its keep-alive thread.
+        keepAlive.setKeepAliveInterval((int) Math.max(1, settings.keepAlive().toSeconds()));
+        if (keepAlive instanceof KeepAliveRunner runner) {
+            runner.setMaxAliveCount(3);
+        }
+        client.getTransport().setTimeoutMs(timeout);
+        client.getConnection().setTimeoutMs(timeout);
+        var hostKeys = new KnownHostsVerifier(
+                new KnownHosts(target.knownHosts()), settings.acceptNew(), jumps, target.hostKeyAlias());
+        client.addHostKeyVerifier(hostKeys);
+        var deadline = new ConnectDeadline();
+        try (deadline) {
+            client.dial(deadline, settings.connectTimeout());
+        } catch (UnknownHostException e) {
+            throw new NodeUnreachableException(
+                    node + ": cannot resolve host name " + ssh.address(), "check ansible_host and DNS");
+        } catch (IOException e) {
+            LOG.warn("{}: the SSH connection failed", node, e);
+            if (hostKeys.rejection().isPresent()) {
+                throw hostKeys.rejection().get();
+            }
+            var rejection = NoDelaySocketFactory.findRejectionMessage(client.getSocket());
+            if (rejection.isPresent()) {
+                throw new LoginRejectedException(
+                        node + ": sshd at " + ssh.address() + " port " + ssh.port()
+                                + " is temporarily rejecting connections from this machine: \"" + rejection.get()
+                                + "\"",
+                        RATE_LIMIT_HINT);
+            }
+            var viaJumpHost = jumpClient
+                    .map(jump -> " through " + jump.getRemoteHostname())
+                    .orElse("");
+            var summary =
+                    node + ": SSH connection to " + ssh.address() + " port " + ssh.port() + viaJumpHost + " failed: ";
+            if (SshTransport.isForwardingProhibited(e)) {
+                throw new NodeUnreachableException(
+                        summary + "sshd on the jump host does not allow TCP forwarding",
+                        "allow forwarding on the jump host (AllowTcpForwarding, PermitOpen in sshd_config). If its"
+                                + " administrators agree, you can instead connect through nc with"
+                                + " ansible_ssh_common_args: `" + SshCommandHints.buildNetcatOption(jumps) + "`");
+            }
+            var algorithms = NO_COMMON_ALGORITHM.matcher(String.valueOf(e.getMessage()));
+            if (algorithms.find()) {
+                throw new NodeUnreachableException(
+                        summary + "the server requires an algorithm that the built-in SSH client does not support: "
+                                + algorithms.group("server").replaceAll(", (ext-info-s|kex-strict-s)[^,]*", ""),
+                        "set ansible_connection to openssh to connect with the system's ssh (ML-KEM requires OpenSSH"
+                                + " 9.9), or enable " + algorithms.group("preferred") + " in the server's sshd_config");
+            }
+            var reason = deadline.hasExpired()
+                    ? "timed out after " + settings.connectTimeout().toSeconds() + " s waiting for the SSH banner"
+                    : e.getMessage();
+            throw new NodeUnreachableException(
+                    summary + reason + client.describeProxyErrors(),
+                    "try `" + SshCommandHints.buildLoginCommand(ssh, jumps) + "` from this machine");
+        }
+    }
+
+    private static void authenticate(String node, SSHClient client, SshConnection ssh, SshCredentials credentials)
+            throws NodeUnreachableException {
+        try {
+            client.auth(ssh.user(), credentials.methods());
+        } catch (UserAuthException e) {
+            LOG.warn("{}: the SSH login failed", node, e);
+            throw new LoginRejectedException(
+                    node + ": SSH authentication failed for user " + ssh.user() + " (tried "
+                            + String.join(", ", credentials.offered()) + ")" + describeSkippedKeys(credentials),
+                    "check the authorized_keys file of " + ssh.user()
+                            + " on the host; the server accepts these authentication methods: "
+                            + String.join(", ", client.getUserAuth().getAllowedMethods()));
+        } catch (IOException e) {
+            throw new LoginRejectedException(
+                    node + ": the connection was lost during login: " + e.getMessage(),
+                    "too many keys may have been offered; specify the correct key with ansible_ssh_private_key_file");
+        }
+    }
+
+    private static String describeSkippedKeys(SshCredentials credentials) {
+        return credentials.skipped().isEmpty() ? "" : "; skipped: " + String.join(", ", credentials.skipped());
+    }
+}

@@ -1,0 +1,63 @@
+package dev.runbook.engine.transport.ssh;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import net.schmizz.sshj.common.Buffer;
+
+/** Parses public keys and certificates in SSH wire format and in OpenSSH's file format. */
+final class SshKeys {
+    private static final String CERTIFICATE = "-cert-v01@openssh.com";
+
+    private SshKeys() {}
+
+    static Optional<String> parseType(byte[] key) {
+        try {
+            return Optional.of(new Buffer.PlainBuffer(key).readString());
+        } catch (Buffer.BufferException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the SSH key type for a certificate type. FIDO key types (sk-*) keep their vendor suffix. */
+    static String toPlainKeyType(String certificate) {
+        var type = certificate.replace(CERTIFICATE, "");
+        return type.startsWith("sk-") ? type + "@openssh.com" : type;
+    }
+
+    /**
+     * Returns whether an OpenSSH certificate was issued for the key. In a certificate, the public key fields follow the
+     * certificate type and a nonce.
+     */
+    static boolean isCertificateFor(byte[] certificate, byte[] key) {
+        try {
+            var outer = new Buffer.PlainBuffer(certificate);
+            var inner = new Buffer.PlainBuffer(key);
+            if (!toPlainKeyType(outer.readString()).equals(inner.readString())) {
+                return false;
+            }
+            outer.readBytes();
+            var fields = inner.getCompactData();
+            return Arrays.equals(fields, 0, fields.length, outer.getCompactData(), 0, fields.length);
+        } catch (Buffer.BufferException | IndexOutOfBoundsException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Reads the public key from a file such as {@code id.pub} or {@code id-cert.pub}. Returns empty if there is none.
+     */
+    static Optional<byte[]> readPublicKey(Path file) {
+        try {
+            var fields =
+                    Files.readString(file, StandardCharsets.ISO_8859_1).strip().split("\\s+", 3);
+            return fields.length > 1 ? Optional.of(Base64.getDecoder().decode(fields[1])) : Optional.empty();
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+}

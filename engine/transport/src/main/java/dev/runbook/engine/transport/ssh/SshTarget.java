@@ -1,0 +1,51 @@
+package dev.runbook.engine.transport.ssh;
+
+import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A host to connect to. Settings come from the inventory, and the OpenSSH configuration supplies any that the inventory
+ * omits.
+ *
+ * @param host the effective address, port, user and jump hosts
+ * @param identities the private keys from the OpenSSH configuration, in addition to the keys from the inventory
+ * @param certificates the certificates for any of the keys
+ * @param identitiesOnly whether only explicitly configured keys may be offered from the agent (IdentitiesOnly)
+ * @param hostKeyAlias the name to look up in known_hosts instead of the address and port
+ * @param proxyCommand a command whose standard streams carry the connection
+ */
+record SshTarget(
+        HostConnectionConfig.SshConnection host,
+        List<Path> identities,
+        List<Path> certificates,
+        boolean identitiesOnly,
+        Optional<Path> agent,
+        List<Path> knownHosts,
+        Optional<String> hostKeyAlias,
+        Optional<String> proxyCommand) {
+    static SshTarget fromInventory(HostConnectionConfig.SshConnection host, SshSettings settings) {
+        return new SshTarget(
+                host,
+                List.of(),
+                List.of(),
+                false,
+                settings.agentSocket(),
+                settings.knownHosts(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    SshTarget withoutProxy() {
+        return new SshTarget(
+                host.withJumpHosts(List.of()),
+                identities,
+                certificates,
+                identitiesOnly,
+                agent,
+                knownHosts,
+                hostKeyAlias,
+                Optional.empty());
+    }
+}

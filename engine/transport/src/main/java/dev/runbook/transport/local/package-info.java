@@ -1,5 +1,0 @@
-/** Provides a transport that runs commands on the local machine instead of over SSH. */
-@NullMarked
-package dev.runbook.transport.local;
-
-import org.jspecify.annotations.NullMarked;

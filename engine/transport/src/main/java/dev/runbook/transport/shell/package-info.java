@@ -1,5 +1,0 @@
-/** Controls hosts through a POSIX shell, including the scripts and the protocol that frames their output. */
-@NullMarked
-package dev.runbook.transport.shell;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,113 @@
+package dev.runbook.engine.transport.local;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.PathAttributes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests the arguments, output handling and timeouts of systemctl and sync, using fake commands. */
+@Timeout(120)
+@Tag("slow")
+class SystemCommandsTest extends FakeCommandsTestBase {
+    @Test
+    void stopsUnitUnlessAlreadyInactive() throws Exception {
+        installFakeCommand("systemctl", "[ \"$1\" != show ] || echo ActiveState=active");
+        assertThat(execute(new SystemdUnitAction.StopUnit("etcd.service")))
+                .isInstanceOf(ActionResult.SuccessResult.class);
+        assertThat(recordedCalls()).contains("stop -- etcd.service");
+        installFakeCommand("systemctl", "[ \"$1\" != show ] || echo ActiveState=inactive");
+        assertThat(execute(new SystemdUnitAction.StopUnit("etcd.service")))
+                .isInstanceOf(ActionResult.UnchangedResult.class);
+        assertThat(execute(new SystemdUnitAction.StartUnit("etcd.service")))
+                .isInstanceOf(ActionResult.SuccessResult.class);
+        assertThat(recordedCalls()).contains("start --no-block -- etcd.service");
+    }
+
+    @Test
+    void resetsStartLimitOfFailedUnitBeforeStartingIt() throws Exception {
+        installFakeCommand("systemctl", "[ \"$1\" != show ] || echo ActiveState=failed");
+
+        execute(new SystemdUnitAction.StartUnit("a.service"));
+        execute(new SystemdUnitAction.RestartUnit("b.service"));
+
+        assertThat(recordedCalls())
+                .containsSubsequence(
+                        "reset-failed -- a.service",
+                        "start --no-block -- a.service",
+                        "reset-failed -- b.service",
+                        "restart -- b.service");
+    }
+
+    /** The arguments and the exit status show when and how the command ends, whatever the load of the machine. */
+    @Test
+    void endsCommandWithSigtermAtItsDeadline() throws Exception {
+        installFakeCommand(
+                "timeout",
+                "/usr/bin/timeout \"$@\"; status=$?; echo \"status $status\" >>" + directory + "/calls; exit $status");
+
+        var result = execute(new RunCommandAction(
+                List.of("sleep", "600"),
+                Optional.empty(),
+                Duration.ofSeconds(1),
+                new RunCommandAction.CommandSideEffect.NoSideEffect()));
+
+        assertThat(result.toString()).contains("sleep timed out after 1 s");
+        assertThat(recordedCalls())
+                .containsPattern("timeout -k 5 1 .*sleep 600")
+                .contains("status 124");
+    }
+
+    /** systemd will not restart a failed unit, and the unit's log gives the reason. */
+    @Test
+    void stopsWaitingWhenUnitHasFailed() throws Exception {
+        installFakeCommand("systemctl", "[ \"$1\" != show ] || echo ActiveState=failed");
+        installFakeCommand("journalctl", "echo '{\"level\":\"fatal\",\"msg\":\"discovery failed\"}'");
+        var start = Instant.now();
+        var ended = execute(new WaitForProbeAction(
+                new Probe.SystemdUnitActiveProbe("etcd.service"), Duration.ofMinutes(3), ActionExecutionPhase.FORWARD));
+        assertThat(ended)
+                .isInstanceOfSatisfying(
+                        ActionResult.FailedResult.class,
+                        failed -> assertThat(failed.failure().toString())
+                                .contains("systemd will not restart it; unit log:", "discovery failed"));
+        assertThat(Duration.between(start, Instant.now())).isLessThan(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void doesNotAssumeUnitIsStoppedWhenSystemdIsUnreachable() throws Exception {
+        installFakeCommand("systemctl", "echo 'Failed to connect to bus' >&2; exit 1");
+        assertThat(node.evaluateProbe(new Probe.SystemdUnitInactiveProbe("etcd.service"), TIMEOUT))
+                .isInstanceOf(ProbeResult.ProbeFailure.class);
+        assertThat(execute(new SystemdUnitAction.StopUnit("etcd.service")))
+                .isInstanceOfSatisfying(
+                        ActionResult.FailedResult.class,
+                        failed -> assertThat(failed.failure().stderr()).contains("Failed to connect to bus"));
+    }
+
+    /**
+     * Without -d, the sync command of the Rust coreutils waits for all pending writes on the system and reports no
+     * errors.
+     */
+    @Test
+    void usesDataOnlySyncWithRustCoreutils() throws Exception {
+        node.close();
+        installFakeCommand("sync", "echo 'sync (uutils coreutils) 0.12.0'");
+        open();
+        execute(new FileAction.CreateDirectory(directory + "/made", new PathAttributes("0700", 0, 0)));
+        assertThat(recordedCalls()).contains("/sync -d .\n");
+    }
+}

@@ -1,8 +1,0 @@
-package dev.runbook.backup.schedule;
-
-/** Thrown when a schedule cannot be rendered. The message gives the reason and suggests a fix. */
-public final class InvalidScheduleException extends Exception {
-    InvalidScheduleException(String message) {
-        super(message);
-    }
-}

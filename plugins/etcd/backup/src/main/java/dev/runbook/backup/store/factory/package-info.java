@@ -1,9 +1,0 @@
-/**
- * Opens a store of any type by URL.
- *
- * <p>The AWS SDK is loaded only for {@code s3://} URLs.
- */
-@NullMarked
-package dev.runbook.backup.store.factory;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,124 @@
+package dev.runbook.etcd.backup;
+
+import dev.runbook.api.model.StoredName;
+import dev.runbook.etcd.core.copies.DataFingerprint;
+import dev.runbook.etcd.core.copies.SampledWrite;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Describes one part of a backup, and is stored next to the part as {@code <stem>.<part>.json}. The manifest is written
+ * last, so a part without a manifest is incomplete. A manifest contains no secrets.
+ *
+ * @param format the version of the manifest format
+ * @param backup the name of the backup (see {@link BackupName})
+ * @param part {@code db}, or the name of the host whose files the part contains
+ * @param madeBy the user, machine and run that created the part
+ * @param parts all parts that the same run was going to write, or empty in a manifest from before this field existed
+ */
+public record BackupManifest(
+        int format,
+        String backup,
+        String part,
+        Instant taken,
+        StoredObjectInfo stored,
+        BackupContent content,
+        CreatorInfo madeBy,
+        Optional<List<String>> parts) {
+    public static final int FORMAT = 1;
+
+    /** The SSH signature namespace for backup manifests, as passed to {@code ssh-keygen -Y verify -n}. */
+    public static final String NAMESPACE = "runbook-backup";
+
+    /**
+     * The stored object that holds the data of a part.
+     *
+     * @param object the name of the object in the store
+     * @param size the stored size in bytes
+     * @param sha256 the SHA-256 of the stored bytes, in hex
+     * @param plainSize the size in bytes after decryption and decompression
+     * @param plainSha256 the SHA-256 of the decrypted and decompressed bytes, in hex
+     * @param recipients the age public keys that the object is encrypted to, or empty if the object is not encrypted
+     */
+    public record StoredObjectInfo(
+            String object, long size, String sha256, long plainSize, String plainSha256, List<String> recipients) {
+        public StoredObjectInfo {
+            recipients = List.copyOf(recipients);
+        }
+    }
+
+    /** The content of a backup part: an etcd snapshot or the files of a host. */
+    public sealed interface BackupContent {}
+
+    /**
+     * An etcd snapshot.
+     *
+     * @param host the host that the snapshot was taken from
+     * @param revision the revision of the last write in the snapshot
+     * @param hashKv a member's HashKV at that revision, if a member could be queried
+     * @param objects the number of live Kubernetes objects by resource, such as {@code deployments}, or empty if the
+     *     objects could not be counted
+     * @param writes the sampled writes, or empty in a manifest from before this field existed
+     * @param lacksWritesOf the earlier backups whose writes this backup may lack, or empty if they were not compared
+     */
+    @StoredName("Snapshot")
+    public record Snapshot(
+            String host,
+            String etcdVersion,
+            String clusterId,
+            List<Member> members,
+            long revision,
+            Optional<HashKv> hashKv,
+            SortedMap<String, Long> objects,
+            Optional<List<SampledWrite>> writes,
+            Optional<List<String>> lacksWritesOf)
+            implements BackupContent {
+        public Snapshot {
+            members = List.copyOf(members);
+            objects = new TreeMap<>(objects);
+        }
+
+        public DataFingerprint fingerprint() {
+            return new DataFingerprint(
+                    clusterId,
+                    revision,
+                    revision,
+                    Optional.empty(),
+                    hashKv.map(hash -> new DataFingerprint.KvHash(revision, hash.compactRevision(), hash.hash())),
+                    writes);
+        }
+    }
+
+    /** The HashKV that a member reports. Two hashes are comparable only if their compact revisions are equal. */
+    public record HashKv(long hash, long compactRevision) {}
+
+    public record Member(String id, String name, List<String> peerUrls) {
+        public Member {
+            peerUrls = List.copyOf(peerUrls);
+        }
+    }
+
+    /**
+     * The files of a host, stored as a tar archive with their paths, modes and owners.
+     *
+     * @param profile the type of host: {@code kubeadm}, {@code external}, {@code k3s} or {@code rke2}
+     * @param files the SHA-256 of each file by path, or {@code -> target} for a symbolic link
+     */
+    @StoredName("Files")
+    public record Files(String host, String profile, SortedMap<String, String> files) implements BackupContent {
+        public Files {
+            files = new TreeMap<>(files);
+        }
+
+        public Files(String host, String profile, Map<String, String> files) {
+            this(host, profile, new TreeMap<>(files));
+        }
+    }
+
+    /** The machine, run and runbook version that created a backup. The run ID is empty if there was no run. */
+    public record CreatorInfo(String controller, String run, String version) {}
+}

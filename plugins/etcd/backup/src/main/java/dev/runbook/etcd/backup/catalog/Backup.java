@@ -1,0 +1,137 @@
+package dev.runbook.etcd.backup.catalog;
+
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.catalog.BackupPart.ManifestState;
+import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
+import dev.runbook.etcd.backup.store.StoredObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A backup as listed in a backup store.
+ *
+ * @param directory the directory within the store, or empty for the top level
+ * @param parts the parts, with the snapshot first. The list is empty if only the check results of a deleted backup
+ *     remain.
+ * @param checks the check results, oldest first
+ * @param objects all objects of the backup, sorted by name
+ * @param futureDated whether the timestamp comes from a clock that was ahead. Such a backup is used only if it is
+ *     requested by name.
+ */
+public record Backup(
+        String directory,
+        BackupName name,
+        List<BackupPart> parts,
+        List<BackupCheckResult> checks,
+        List<StoredObject> objects,
+        boolean futureDated) {
+    /** The message that explains why a backup with a timestamp in the future is not used. */
+    public static final String FUTURE_DATED = "the timestamp is in the future, which indicates an incorrect clock";
+
+    public Backup {
+        parts = List.copyOf(parts);
+        checks = List.copyOf(checks);
+        objects = List.copyOf(objects);
+    }
+
+    public Optional<BackupPart> findPartByName(String partName) {
+        return parts.stream().filter(part -> part.name().equals(partName)).findFirst();
+    }
+
+    public Optional<BackupPart> snapshot() {
+        return findPartByName(BackupStoreObject.SNAPSHOT);
+    }
+
+    public List<BackupPart> hostFileParts() {
+        return parts.stream()
+                .filter(part -> !part.name().equals(BackupStoreObject.SNAPSHOT))
+                .toList();
+    }
+
+    /** Returns whether any part of the backup is encrypted, according to its manifest or its object name. */
+    public boolean isEncrypted() {
+        return parts.stream()
+                        .flatMap(part -> part.parsedManifest().stream())
+                        .anyMatch(manifest -> !manifest.stored().recipients().isEmpty())
+                || objects.stream().anyMatch(object -> object.name().endsWith(".age"));
+    }
+
+    /** Returns whether the snapshot is complete, so that the backup can be restored even if host files are missing. */
+    public boolean hasCompleteSnapshot() {
+        return snapshot().filter(part -> part.findProblem().isEmpty()).isPresent();
+    }
+
+    /** Returns the total size of the backup's objects in bytes. */
+    public long size() {
+        return objects.stream().mapToLong(StoredObject::size).sum();
+    }
+
+    public Optional<BackupCheckResult> lastCheck() {
+        return checks.isEmpty() ? Optional.empty() : Optional.of(checks.getLast());
+    }
+
+    public IntegrityStatus determineIntegrityStatus() {
+        if (findProblem().isPresent()) {
+            return IntegrityStatus.INCOMPLETE;
+        }
+        return lastCheck()
+                .map(check -> check.passed() ? IntegrityStatus.VERIFIED : IntegrityStatus.CHECK_FAILED)
+                .orElse(IntegrityStatus.COMPLETE);
+    }
+
+    /** Returns whether a manifest of the backup is corrupt, is not authentic or was written by a newer version. */
+    public boolean isUnreadable() {
+        return parts.stream()
+                .anyMatch(part -> part.isUntrusted() || part.manifest() instanceof ManifestState.UnreadableManifest);
+    }
+
+    /** Returns the reason why the backup is incomplete, or empty if the backup is complete. */
+    public Optional<String> findProblem() {
+        if (snapshot().isEmpty()) {
+            return Optional.of("the backup has no snapshot");
+        }
+        return parts.stream()
+                .flatMap(part -> part.findProblem().map(reason -> part.name() + ": " + reason).stream())
+                .findFirst();
+    }
+
+    /** Returns the name of this backup as the manifest of a part has it. The files of a host are named without a revision. */
+    BackupName findNameInManifestOf(String partName) {
+        var withRevision = resolveObjectName(name.baseName() + "." + partName + ".json");
+        return objects.stream().anyMatch(object -> object.name().equals(withRevision)) ? name : name.withoutRevision();
+    }
+
+    String resolveObjectName(String fileName) {
+        return directory.isEmpty() ? fileName : directory + "/" + fileName;
+    }
+
+    /** Returns what the manifest records about the snapshot, or empty if the snapshot has no readable manifest. */
+    public Optional<BackupManifest.Snapshot> findSnapshotContent() {
+        return snapshot()
+                .flatMap(BackupPart::parsedManifest)
+                .map(BackupManifest::content)
+                .filter(BackupManifest.Snapshot.class::isInstance)
+                .map(BackupManifest.Snapshot.class::cast);
+    }
+
+    /**
+     * Returns the revision of the snapshot, or 0 if it is unknown. The manifest takes precedence, because the name of an
+     * older backup has the revision at which the backup was planned.
+     */
+    public long revision() {
+        return findSnapshotContent().map(BackupManifest.Snapshot::revision).orElse(Math.max(0, name.revision()));
+    }
+
+    /** Returns the location that selects this backup, given the URL or the path of the store in which it was found. */
+    public String formatLocationIn(String store) {
+        var urlAndOptions = store.split("(?=\\?)", 2);
+        var location = Stream.of(urlAndOptions[0].replaceAll("/+$", ""), directory(), name().baseName())
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("/"));
+        return urlAndOptions.length == 1 ? location : location + urlAndOptions[1];
+    }
+}

@@ -1,0 +1,29 @@
+package dev.runbook.etcd.backup.catalog;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.crypto.AgeDecryptionKeys;
+import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.etcd.backup.store.BackupStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Supplies the connections and the keys with which backups are read. */
+public interface BackupAccess {
+    /** Opens the store at the given URL. The caller must close the store. */
+    BackupStore openStore(String url) throws IOException;
+
+    /** Returns the keys that may sign a backup, or empty if signatures are not checked. */
+    Optional<AllowedSigners> readAllowedSigners() throws IOException;
+
+    AgeDecryptionKeys readAgeIdentities() throws IOException;
+
+    /** Returns a problem if only signed backups may be used, because a snapshot file carries no signature. */
+    Optional<Problem> checkUnsignedFile(Path snapshot);
+
+    /** Returns a downloader that decrypts and verifies backups, and reports the progress of long downloads. */
+    default BackupFetcher createFetcher(BackupStore store, Consumer<String> notes) throws IOException {
+        return new BackupFetcher(store, readAgeIdentities(), readAllowedSigners(), new DownloadProgressReporter(notes));
+    }
+}

@@ -1,0 +1,137 @@
+package dev.runbook.etcd.backup.catalog;
+
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.BackupManifest.Snapshot;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.core.copies.DataFingerprint;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Tracks the backups that no later backup continues, as after a start of etcd with empty directories. Each new backup
+ * compares its member with the previous backup and with those that are already tracked, and records the result in its
+ * manifest. The record therefore outlives the pruning of the backups in between.
+ */
+public final class BackupContinuity {
+    private final List<Backup> all;
+
+    /** The backups that have a readable manifest. */
+    private final List<Backup> backups;
+
+    /** Takes the backups of one cluster, newest first. */
+    public BackupContinuity(List<Backup> all) {
+        this.all = List.copyOf(all);
+        this.backups = all.stream()
+                .filter(backup ->
+                        !backup.futureDated() && backup.findSnapshotContent().isPresent())
+                .toList();
+    }
+
+    static Optional<List<BackupName>> readRecord(Backup backup) {
+        return backup.findSnapshotContent()
+                .flatMap(Snapshot::lacksWritesOf)
+                .map(names -> names.stream()
+                        .flatMap(name -> BackupName.parse(name).stream())
+                        .toList());
+    }
+
+    private static DataFingerprint toFingerprint(Backup backup) {
+        return backup.findSnapshotContent().orElseThrow().fingerprint();
+    }
+
+    /** Returns the backups whose writes the newest backup may lack. Backups without a record are compared now. */
+    private List<BackupName> listUncontinued() {
+        var names = new ArrayList<BackupName>();
+        for (int index = 0; index < backups.size(); index++) {
+            var recorded = readRecord(backups.get(index));
+            if (recorded.isPresent()) {
+                names.addAll(recorded.get());
+                break;
+            }
+            if (index + 1 < backups.size()
+                    && isLost(
+                            backups.get(index + 1),
+                            toFingerprint(backups.get(index)),
+                            listMembers(backups.get(index)))) {
+                names.add(backups.get(index + 1).name());
+            }
+        }
+        return names;
+    }
+
+    private static List<BackupManifest.Member> listMembers(Backup backup) {
+        return backup.findSnapshotContent().orElseThrow().members();
+    }
+
+    /** Another cluster that uses the store by mistake may have a revision that looks like the bump of a restore. */
+    private static boolean isLost(Backup backup, DataFingerprint later, List<BackupManifest.Member> members) {
+        var earlier = toFingerprint(backup);
+        var peerUrls = listMembers(backup).stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .toList();
+        boolean isRelated = later.sharesWriteWith(earlier)
+                || members.stream().anyMatch(member -> !Collections.disjoint(member.peerUrls(), peerUrls));
+        return isRelated ? hasLost(later, earlier) : later.mayLackWritesOf(earlier);
+    }
+
+    /** Returns whether a later copy may lack writes of an earlier copy, without a restore that explains the loss. */
+    public static boolean hasLost(DataFingerprint later, DataFingerprint earlier) {
+        return later.mayLackWritesOf(earlier) && !later.isRestoreAfter(earlier);
+    }
+
+    /**
+     * Returns the record for a new backup. A restore does not release a backup that is already tracked, because the
+     * restore may have used a backup from after the loss.
+     *
+     * @param members the current member list
+     * @param member returns the evidence from the member that is comparable with an earlier backup
+     */
+    public List<String> compareWithMember(
+            List<BackupManifest.Member> members, Function<DataFingerprint, DataFingerprint> member) {
+        var tracked = listUncontinued();
+        return all.stream()
+                .filter(backup -> {
+                    // Without its manifest, nothing can show that the member has the writes of a tracked backup.
+                    if (!backups.contains(backup)) {
+                        return tracked.contains(backup.name())
+                                && backup.snapshot().isPresent();
+                    }
+                    var earlier = toFingerprint(backup);
+                    return tracked.contains(backup.name())
+                            ? !member.apply(earlier).hasLastWriteOf(earlier)
+                            : backup.equals(backups.getFirst()) && isLost(backup, member.apply(earlier), members);
+                })
+                .map(backup -> backup.name().baseName())
+                .toList();
+    }
+
+    /**
+     * Returns the backups that pruning must keep. If a tracked backup is damaged, or was never copied to this store, the
+     * last usable backup before it is kept too.
+     */
+    public Set<BackupName> listProtected() {
+        var kept = new HashSet<BackupName>();
+        for (var name : listUncontinued()) {
+            var earlier = backups.stream()
+                    .filter(backup ->
+                            backup.hasCompleteSnapshot() && BackupName.OLDEST_FIRST.compare(backup.name(), name) <= 0)
+                    .toList();
+            Stream.of(
+                            earlier.stream(),
+                            earlier.stream()
+                                    .filter(backup -> backup.lastCheck()
+                                            .map(BackupCheckResult::passed)
+                                            .orElse(true)))
+                    .forEach(candidates ->
+                            candidates.findFirst().map(Backup::name).ifPresent(kept::add));
+        }
+        return kept;
+    }
+}

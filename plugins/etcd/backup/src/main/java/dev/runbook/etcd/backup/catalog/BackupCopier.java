@@ -1,0 +1,147 @@
+package dev.runbook.etcd.backup.catalog;
+
+import static java.util.stream.Collectors.toMap;
+
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.StreamDigest;
+import dev.runbook.etcd.backup.catalog.BackupFetcher.DownloadProgressListener;
+import dev.runbook.etcd.backup.catalog.BackupStoreObject.ObjectType;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.backup.store.StoredObject;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Copies complete backups to another store, one object at a time, without changing their encryption or signatures.
+ * Manifests are copied after the data, and the snapshot's manifest is copied last. An interrupted copy is therefore
+ * incomplete, and repeating the copy adds the missing objects.
+ */
+public final class BackupCopier {
+    private final BackupStore from;
+    private final BackupStore to;
+    private final Map<String, Long> destinationSizes;
+    private final DownloadProgressListener progress;
+
+    /** Creates a backup copier and lists the objects that already exist in the destination store. */
+    public BackupCopier(BackupStore from, BackupStore to, DownloadProgressListener progress)
+            throws BackupStoreException {
+        this.from = from;
+        this.to = to;
+        this.destinationSizes =
+                new HashMap<>(to.list("").stream().collect(toMap(StoredObject::name, StoredObject::size)));
+        this.progress = progress;
+    }
+
+    /** The number of objects and bytes copied. Both are zero if the destination already had every object. */
+    public record CopyResult(int objects, long bytes) {}
+
+    private record ObjectDigest(long size, String sha256) {}
+
+    /**
+     * Copies the objects of a backup that the destination lacks, keeping their names.
+     *
+     * @throws BackupException if the backup is incomplete or corrupt, or if the destination has a different backup with
+     *     the same name
+     */
+    public CopyResult copy(Backup backup) throws IOException {
+        if (backup.findProblem().isPresent()) {
+            throw new BackupException(
+                    "cannot copy " + backup.name().baseName() + " because it is incomplete: "
+                            + backup.findProblem().get(),
+                    "copy a different backup; run `runbook backups list STORE` to list the backups");
+        }
+        if (backup.objects().stream()
+                .allMatch(object -> destinationSizes.getOrDefault(object.name(), -1L) == object.size())) {
+            return new CopyResult(0, 0);
+        }
+        int objects = 0;
+        long bytes = 0;
+        for (var object : backup.objects().stream()
+                .flatMap(stored -> BackupStoreObject.fromStoredObject(stored).stream())
+                .sorted(Comparator.comparingInt(BackupCopier::getCopyPriority))
+                .toList()) {
+            if (destinationSizes.containsKey(object.stored().name())) {
+                verifyExistingObject(object, findExpectedDigest(backup, object));
+            } else {
+                bytes += copy(object, findExpectedDigest(backup, object)).size();
+                destinationSizes.put(object.stored().name(), object.stored().size());
+                objects++;
+            }
+        }
+        return new CopyResult(objects, bytes);
+    }
+
+    private static int getCopyPriority(BackupStoreObject object) {
+        return switch (object.role()) {
+            case DATA -> 0;
+            case SIGNATURE, CHECK -> 1;
+            case MANIFEST -> object.part().equals(BackupStoreObject.SNAPSHOT) ? 3 : 2;
+        };
+    }
+
+    /**
+     * Returns the size and hash that the manifest records for an object, or empty if no manifest describes the object.
+     */
+    private static Optional<ObjectDigest> findExpectedDigest(Backup backup, BackupStoreObject object) {
+        if (object.role() != ObjectType.DATA) {
+            return Optional.empty();
+        }
+        return backup.findPartByName(object.part())
+                .flatMap(BackupPart::parsedManifest)
+                .map(BackupManifest::stored)
+                .map(stored -> new ObjectDigest(stored.size(), stored.sha256()));
+    }
+
+    private ObjectDigest copy(BackupStoreObject object, Optional<ObjectDigest> expected) throws IOException {
+        var name = object.stored().name();
+        ObjectDigest sent;
+        try (var upload = to.create(name)) {
+            sent = transferAndHashObject(from, object, upload.outputStream());
+            if (!expected.orElse(sent).equals(sent)) {
+                throw new BackupException(
+                        from.url() + "/" + name + " is corrupt: its size or SHA-256 does not match the manifest",
+                        "copy a different backup, and investigate why this backup was modified");
+            }
+            upload.publish();
+        }
+        if (!transferAndHashObject(to, object, OutputStream.nullOutputStream()).equals(sent)) {
+            to.delete(name);
+            throw BackupStoreException.forCorruptData(
+                    to.url() + "/" + name + " does not match the uploaded data; the copy was deleted",
+                    "try again; if the error persists, use a different store");
+        }
+        return sent;
+    }
+
+    /**
+     * Checks that an object already in the destination matches the source. The object may come from an interrupted copy
+     * or from a different backup.
+     */
+    private void verifyExistingObject(BackupStoreObject object, Optional<ObjectDigest> expected) throws IOException {
+        var expectedDigest = expected.isPresent()
+                ? expected.get()
+                : transferAndHashObject(from, object, OutputStream.nullOutputStream());
+        if (!transferAndHashObject(to, object, OutputStream.nullOutputStream()).equals(expectedDigest)) {
+            throw new BackupException(
+                    to.url() + "/" + object.stored().name() + " already exists and differs from the object in "
+                            + from.url() + "; it will not be overwritten",
+                    "move the existing object, or copy to a different directory");
+        }
+    }
+
+    private ObjectDigest transferAndHashObject(BackupStore store, BackupStoreObject object, OutputStream target)
+            throws IOException {
+        var name = object.stored().name();
+        long total = object.stored().size();
+        var digest = new StreamDigest();
+        try (var source = digest.wrapStream(store.read(name), bytes -> progress.onProgress(name, bytes, total))) {
+            source.transferTo(target);
+            return new ObjectDigest(digest.size(), digest.sha256());
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package dev.runbook.etcd.backup.catalog;
+
+import java.io.IOException;
+
+/** Thrown when a backup cannot be found or cannot be saved locally. */
+public final class BackupException extends IOException {
+    private final String hint;
+
+    public BackupException(String message, String hint) {
+        super(message);
+        this.hint = hint;
+    }
+
+    public String hint() {
+        return hint;
+    }
+}

@@ -1,0 +1,278 @@
+package dev.runbook.etcd.backup.catalog;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.runbook.engine.crypto.AllowedSigners;
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.catalog.BackupLocation.BackupSelector;
+import dev.runbook.etcd.backup.store.BackupStore;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Finds the backup that a location refers to. When searching for the newest backup, reads only as many manifests as
+ * necessary.
+ */
+public final class BackupFinder {
+    private static final String LIST_HINT = "run `runbook backups list STORE` to list the backups in the store";
+
+    private BackupFinder() {}
+
+    /**
+     * The backup that was found, with notes for the user, such as the reason why a newer backup was skipped.
+     *
+     * @param uncontinued the earlier backups whose writes it may lack, if it was found as the newest backup
+     */
+    public record SearchResult(Backup backup, List<String> notes, List<BackupName> uncontinued) {
+        SearchResult(Backup backup, List<String> notes) {
+            this(backup, notes, List.of());
+        }
+
+        /** Adds the backups in the store that the backup's manifest names. Without such a record, revisions decide. */
+        private SearchResult withUncontinued(Map<BackupCatalog.BackupListEntry, List<BackupStoreObject>> listed) {
+            var earlier = listed.entrySet().stream()
+                    .filter(entry -> entry.getValue().stream()
+                            .anyMatch(object -> object.role() == BackupStoreObject.ObjectType.MANIFEST
+                                    && object.part().equals(BackupStoreObject.SNAPSHOT)))
+                    .map(entry -> entry.getKey().name())
+                    .filter(name -> BackupName.OLDEST_FIRST.compare(name, backup.name()) < 0);
+            var names = BackupContinuity.readRecord(backup)
+                    .map(recorded -> earlier.filter(recorded::contains))
+                    .orElseGet(() -> earlier.filter(
+                                    name -> name.revision() > backup.name().revision())
+                            .limit(1))
+                    .toList();
+            var all = new ArrayList<>(notes);
+            names.forEach(name -> all.add(formatLossWarning(backup, name)));
+            return new SearchResult(backup, all, names);
+        }
+    }
+
+    /**
+     * Finds the selected backup, or fails with a description of what the store contains instead.
+     *
+     * @param signers if present, nothing that is unsigned can make the search select an older backup or a backup of
+     *     another cluster
+     */
+    public static SearchResult findBackup(
+            BackupStore store, BackupSelector choice, Optional<AllowedSigners> signers, Instant now)
+            throws IOException {
+        return switch (choice) {
+            case BackupSelector.BackupNameSelector named -> {
+                var backup = findByName(store, named, signers, now);
+                yield new SearchResult(
+                        backup,
+                        backup.futureDated()
+                                ? List.of("using backup " + backup.name().baseName() + " as requested, although "
+                                        + Backup.FUTURE_DATED)
+                                : List.of());
+            }
+            case BackupSelector.LatestBackupSelector(var verified) -> findNewestBackup(store, verified, signers, now);
+        };
+    }
+
+    private static Backup findByName(
+            BackupStore store, BackupSelector.BackupNameSelector choice, Optional<AllowedSigners> signers, Instant now)
+            throws IOException {
+        var listed = BackupCatalog.listObjectsByBackup(store, choice.name().prefix());
+        return BackupCatalog.read(
+                        store,
+                        new ManifestAuthenticator(signers, Optional.empty()),
+                        listed,
+                        BackupCatalog.findFutureDatedBackups(listed, now),
+                        now,
+                        new ArrayList<>())
+                .stream()
+                .filter(backup -> !backup.parts().isEmpty())
+                .filter(backup -> choice.name().equals(backup.name())
+                        || choice.name().equals(backup.name().withoutRevision()))
+                .max(Comparator.comparing(Backup::hasCompleteSnapshot)
+                        .thenComparing(Backup::name, BackupName.OLDEST_FIRST))
+                .orElseThrow(() -> new BackupException(
+                        "backup " + choice.name().baseName() + " not found in " + store.url(), LIST_HINT));
+    }
+
+    private static SearchResult findNewestBackup(
+            BackupStore store, boolean verified, Optional<AllowedSigners> signers, Instant now) throws IOException {
+        var listed = BackupCatalog.listObjectsByBackup(store, "");
+        var clusters = listed.keySet().stream()
+                .map(BackupCatalog.BackupListEntry::cluster)
+                .distinct()
+                .sorted()
+                .toList();
+        if (clusters.size() > 1) {
+            throw new BackupException(
+                    store.url() + " contains backups of " + clusters.size() + " clusters: "
+                            + clusters.stream().limit(10).collect(joining(", ")),
+                    "append the directory of one cluster to the store URL");
+        }
+        var authenticator = new ManifestAuthenticator(signers, Optional.of(store.url()));
+        var skipped = new ArrayList<String>();
+        var futureDated = BackupCatalog.findFutureDatedBackups(listed, now);
+        for (var each : listed.entrySet()) {
+            var backup = BackupCatalog.read(
+                            store, authenticator, Map.ofEntries(each), futureDated, now, new ArrayList<>())
+                    .getFirst();
+            if (backup.parts().isEmpty()) {
+                continue;
+            }
+            if (signers.isPresent() && isPublished(backup, now)) {
+                return selectWithoutUnsignedData(store, backup, verified, skipped)
+                        .withUncontinued(listed);
+            }
+            if (backup.futureDated()) {
+                skipped.add(formatFutureDatedBackupNote(backup));
+                continue;
+            }
+            var skipReason = findSkipReason(backup, verified);
+            if (skipReason.isEmpty()) {
+                return new SearchResult(backup, skipped).withUncontinued(listed);
+            }
+            skipped.add("skipped the newer backup " + backup.name().baseName() + ": " + skipReason.get());
+        }
+        if (skipped.isEmpty()) {
+            throw new BackupException(
+                    store.url() + " contains no backups", "check the store URL, including its last directory");
+        }
+        if (futureDated.size() == listed.size()) {
+            throw createFutureTimestampError(store, now);
+        }
+        throw new BackupException(
+                store.url() + " contains no " + (verified ? "verified" : "complete") + " backup; " + skipped.getFirst(),
+                verified ? "run `runbook backups verify STORE` to verify the newest backup" : LIST_HINT);
+    }
+
+    /** Returns whether the upload of the snapshot has ended, and the controller's clock has reached its timestamp. */
+    private static boolean isPublished(Backup backup, Instant now) {
+        return backup.snapshot()
+                        .filter(part -> !(part.manifest() instanceof BackupPart.ManifestState.MissingManifest))
+                        .isPresent()
+                && !(backup.futureDated() && backup.name().taken().isAfter(now));
+    }
+
+    /**
+     * Selects the newest published backup or fails. Check results, object sizes and upload times are not signed, so
+     * anyone who can write to the store could use them to have newer backups skipped.
+     */
+    private static SearchResult selectWithoutUnsignedData(
+            BackupStore store, Backup newest, boolean verified, List<String> skipped) throws BackupException {
+        requireSameCluster(store, newest);
+        var name = newest.name().baseName();
+        var doubt = newest.futureDated() ? Optional.of(Backup.FUTURE_DATED) : findSkipReason(newest, verified);
+        if (doubt.isPresent() && (verified || newest.futureDated() || !newest.hasCompleteSnapshot())) {
+            throw new BackupException(
+                    "cannot select the newest backup " + name + " in " + store.url() + ": " + doubt.get(),
+                    "with --allowed-signers, an older backup is used only if you select it by name; " + LIST_HINT);
+        }
+        var notes = new ArrayList<>(skipped);
+        doubt.ifPresent(reason -> notes.add("using the newest backup " + name + " although " + reason
+                + ". Check results are not signed, so --allowed-signers ignores them. To use an older"
+                + " backup, select it by name"));
+        return new SearchResult(newest, notes);
+    }
+
+    private static void requireSameCluster(BackupStore store, Backup backup) throws BackupException {
+        var expected = BackupName.parseClusterName(store.url());
+        if (!backup.name().cluster().equals(expected)) {
+            var name = backup.resolveObjectName(backup.name().baseName());
+            throw new BackupException(
+                    name + " in " + store.url() + " is a backup of cluster "
+                            + backup.name().cluster() + ", not of " + expected,
+                    "someone may have copied the backup there. If you want this backup, select it by appending /" + name
+                            + " to the store's directory");
+        }
+    }
+
+    public static String formatFutureDatedBackupNote(Backup futureDated) {
+        return "ignoring " + futureDated.name().baseName() + ": " + Backup.FUTURE_DATED;
+    }
+
+    private static BackupException createFutureTimestampError(BackupStore store, Instant now) {
+        return new BackupException(
+                "every backup in " + store.url()
+                        + " has a timestamp in the future. The current time on the controller is "
+                        + now.truncatedTo(ChronoUnit.SECONDS),
+                "correct the clock if it is wrong, or select a backup by name (see `runbook backups list STORE`)");
+    }
+
+    /**
+     * Returns the reason why a backup cannot be used, if any. A backup with incomplete host archives is still usable,
+     * so that one unreachable host does not disqualify the newest snapshot.
+     */
+    private static Optional<String> findSkipReason(Backup backup, boolean verified) {
+        var problem = backup.snapshot()
+                .map(BackupPart::findProblem)
+                .orElseGet(() -> Optional.of("the backup has no snapshot"));
+        if (problem.isPresent()) {
+            return problem;
+        }
+        var check = backup.lastCheck();
+        if (check.filter(last -> !last.passed()).isPresent()) {
+            return check.map(BackupCheckResult::result)
+                    .map(result -> "the last check of the backup failed (" + result + ")");
+        }
+        return verified && check.isEmpty() ? Optional.of("the backup has never been verified") : Optional.empty();
+    }
+
+    /**
+     * Returns the backups of one cluster that have a complete snapshot, newest first. The list is not empty.
+     *
+     * @param notes receives one sentence for each backup that is left out because it is dated in the future
+     */
+    public static List<Backup> listRestorableBackups(
+            BackupStore store, Optional<AllowedSigners> signers, Instant now, Consumer<String> notes)
+            throws IOException {
+        var clusters = BackupCatalog.read(store, signers, now).clusters();
+        if (clusters.size() > 1) {
+            throw new BackupException(
+                    store.url() + " contains backups of " + clusters.size() + " clusters",
+                    "append one of these cluster directories to the store URL: "
+                            + clusters.stream().map(ClusterBackupCatalog::name).collect(joining(", ")));
+        }
+        if (signers.isPresent()) {
+            for (var backup : clusters.stream()
+                    .flatMap(cluster -> cluster.backups().stream())
+                    .toList()) {
+                requireSameCluster(store, backup);
+                backup.snapshot()
+                        .flatMap(BackupPart::findProblem)
+                        .ifPresent(reason ->
+                                notes.accept("ignoring " + backup.name().baseName() + ": " + reason));
+            }
+        }
+        var complete = clusters.stream()
+                .flatMap(cluster -> cluster.backups().stream())
+                .filter(Backup::hasCompleteSnapshot)
+                .toList();
+        if (complete.isEmpty()) {
+            throw new BackupException(
+                    store.url() + " contains no backup with a complete snapshot",
+                    "run `runbook backups list STORE` for details");
+        }
+        complete.stream()
+                .filter(Backup::futureDated)
+                .map(BackupFinder::formatFutureDatedBackupNote)
+                .forEach(notes);
+        if (complete.stream().allMatch(Backup::futureDated)) {
+            throw createFutureTimestampError(store, now);
+        }
+        var usable = complete.stream().filter(backup -> !backup.futureDated()).toList();
+        new BackupContinuity(usable)
+                .listProtected()
+                .forEach(name -> notes.accept(formatLossWarning(usable.getFirst(), name)));
+        return usable;
+    }
+
+    private static String formatLossWarning(Backup newest, BackupName earlier) {
+        return "warning: the newest backup " + newest.name().baseName() + " may lack the writes in the earlier backup "
+                + earlier.baseName() + ". To use that backup, select it by name";
+    }
+}

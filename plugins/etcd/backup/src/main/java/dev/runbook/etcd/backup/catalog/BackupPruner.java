@@ -1,0 +1,170 @@
+package dev.runbook.etcd.backup.catalog;
+
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.catalog.BackupStoreObject.ObjectType;
+import dev.runbook.etcd.backup.retention.RetentionEvaluator;
+import dev.runbook.etcd.backup.retention.RetentionPolicy;
+import dev.runbook.etcd.backup.retention.StoredBackup;
+import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Deletes the backups that a retention policy does not keep. The snapshot's manifest is deleted first, so a partially
+ * deleted backup is recognized as incomplete, and the next pruning deletes its remaining objects.
+ */
+public record BackupPruner(ClusterBackupCatalog cluster) {
+
+    /** The decision to keep or delete a backup, with a short reason such as {@code last, daily}. */
+    public record PruneDecision(Backup backup, boolean kept, String reason) {}
+
+    /** Decides whether to keep or delete each backup. Returns the decisions with the newest backup first. */
+    public List<PruneDecision> decideWhichBackupsToKeep(RetentionPolicy policy, Instant now) {
+        // Never prune a backup that is dated in the future or that this version of runbook cannot read or authenticate.
+        // Such a backup does not count towards the retention rules either.
+        var candidates = cluster.backups().stream()
+                .filter(backup -> !backup.isUnreadable() && !backup.futureDated())
+                .map(backup -> new StoredBackup(backup.name(), backup.size(), determineRetentionStatus(backup)))
+                .toList();
+        Map<BackupName, RetentionEvaluator.RetentionDecision> decisions = new HashMap<>();
+        RetentionEvaluator.decideRetention(
+                        policy, candidates, new BackupContinuity(cluster.backups()).listProtected(), now)
+                .forEach(decision -> decisions.put(decision.backup().name(), decision));
+        return cluster.backups().stream()
+                .map(backup -> {
+                    var decision = decisions.get(backup.name());
+                    var exemption = backup.futureDated()
+                            ? "the backup's timestamp is in the future"
+                            : backup.parts().stream().anyMatch(BackupPart::isUntrusted)
+                                    ? "the backup is not trusted: "
+                                            + backup.findProblem().orElseThrow()
+                                    : "the backup's manifest is unreadable";
+                    return decision == null
+                            ? new PruneDecision(backup, true, exemption)
+                            : new PruneDecision(backup, decision.kept(), decision.reason());
+                })
+                .toList();
+    }
+
+    /**
+     * Decides, and deletes the backups that are not kept.
+     *
+     * @param named the backups to delete even if the policy keeps them
+     * @param deletes whether to delete anything, instead of only reporting the decisions
+     * @param results receives each decision once it was carried out, with the result of {@link #deleteBackup}
+     * @return whether the store has refused to delete any object
+     */
+    public boolean prune(
+            BackupStore store,
+            RetentionPolicy policy,
+            List<String> named,
+            boolean deletes,
+            BiConsumer<PruneDecision, List<String>> results)
+            throws BackupStoreException {
+        boolean refused = false;
+        var remaining = new ArrayList<>(cluster.backups());
+        for (var byPolicy : decideWhichBackupsToKeep(policy, Instant.now())) {
+            var backup = byPolicy.backup();
+            var decision = named.contains(backup.name().baseName())
+                    ? new PruneDecision(backup, false, "named by --delete")
+                    : byPolicy;
+            List<String> refusals = List.of();
+            if (deletes && !decision.kept()) {
+                refusals = deleteBackup(store, backup, remaining);
+                if (refusals.isEmpty()) {
+                    remaining.remove(backup);
+                }
+            }
+            refused |= !refusals.isEmpty();
+            results.accept(decision, refusals);
+        }
+        if (deletes) {
+            for (var leftover : findBackupsWithObsoleteCheckResults()) {
+                refused |= !deleteBackup(store, leftover).isEmpty();
+            }
+        }
+        return refused;
+    }
+
+    /**
+     * Treats a complete snapshot with incomplete host files like a backup that failed its check: the retention rules
+     * keep the snapshot, but it displaces no other backup. Otherwise, one stray object would get a snapshot deleted.
+     */
+    private static IntegrityStatus determineRetentionStatus(Backup backup) {
+        var status = backup.determineIntegrityStatus();
+        return status == IntegrityStatus.INCOMPLETE && backup.hasCompleteSnapshot()
+                ? IntegrityStatus.CHECK_FAILED
+                : status;
+    }
+
+    /**
+     * Returns the deleted backups whose check results are still in the store but have been superseded by newer results.
+     */
+    public List<Backup> findBackupsWithObsoleteCheckResults() {
+        return cluster.removed().stream()
+                .filter(backup -> !holdsLatestPassedCheckResult(backup))
+                .toList();
+    }
+
+    /**
+     * Deletes the objects of a backup, except for check results that record the cluster's last successful verification
+     * or restore drill. The manifest is deleted first. If the store's retention settings protect the manifest, nothing
+     * is deleted.
+     *
+     * @return a message for each object that the store refuses to delete because of its retention settings
+     */
+    public List<String> deleteBackup(BackupStore store, Backup backup) throws BackupStoreException {
+        return deleteBackup(store, backup, cluster.backups());
+    }
+
+    private List<String> deleteBackup(BackupStore store, Backup backup, List<Backup> remaining)
+            throws BackupStoreException {
+        // Backups with the same time share the objects that have no revision. Those are deleted with the last backup.
+        var unshared = new ArrayList<>(backup.objects());
+        for (var other : remaining) {
+            if (other.name().taken().equals(backup.name().taken())
+                    && !other.name().equals(backup.name())) {
+                unshared.removeAll(other.objects());
+            }
+        }
+        var retained = new ArrayList<String>();
+        boolean keepsChecks = holdsLatestPassedCheckResult(backup);
+        var objects = unshared.stream()
+                .flatMap(object -> BackupStoreObject.fromStoredObject(object).stream())
+                .filter(object -> object.role() != ObjectType.CHECK || !keepsChecks)
+                .sorted(Comparator.comparing((BackupStoreObject object) -> object.role() != ObjectType.MANIFEST)
+                        .thenComparing(object -> !object.part().equals(BackupStoreObject.SNAPSHOT))
+                        .thenComparing(object -> object.stored().name()))
+                .toList();
+        for (var object : objects) {
+            try {
+                store.delete(object.stored().name());
+            } catch (BackupStoreException e) {
+                if (e.kind() != FailureKind.RETAINED) {
+                    throw e;
+                }
+                retained.add(String.valueOf(e.getMessage()));
+                if (object.equals(objects.getFirst())) {
+                    return retained;
+                }
+            }
+        }
+        return retained;
+    }
+
+    private boolean holdsLatestPassedCheckResult(Backup backup) {
+        return Stream.of(BackupCheckResult.CheckLevel.values())
+                .flatMap(kind -> cluster.findLastPassedCheck(kind).stream())
+                .anyMatch(backup.checks()::contains);
+    }
+}

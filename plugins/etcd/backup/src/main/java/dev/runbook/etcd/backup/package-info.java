@@ -1,0 +1,5 @@
+/** Creates, lists, verifies and prunes etcd backups. */
+@NullMarked
+package dev.runbook.etcd.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,476 @@
+package dev.runbook.etcd.backup.steps;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.api.step.Default;
+import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
+import dev.runbook.api.step.StepConditions.StepCategory;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.api.step.StepOutputDeclaration;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.StepPlan.PlannedActions;
+import dev.runbook.api.step.ValueType;
+import dev.runbook.engine.formats.text.ByteSizeFormatter;
+import dev.runbook.etcd.cluster.action.BackupAction;
+import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.cluster.action.StreamSnapshot;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.facts.ObservedEtcdCluster;
+import dev.runbook.etcd.cluster.model.BackupTarget;
+import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
+import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.cluster.planning.ActionListBuilder;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import dev.runbook.etcd.cluster.planning.EtcdctlLocator;
+import dev.runbook.etcd.cluster.planning.LeastDisruptiveHostSelector;
+import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
+import dev.runbook.etcd.cluster.planning.RestoreDirectoryLayout;
+import dev.runbook.etcd.cluster.planning.SnapshotFileChecks;
+import dev.runbook.etcd.cluster.step.SnapshotReader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Saves a snapshot of the cluster from one member and verifies its hash. */
+public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters> {
+    /**
+     * The problem code that is reported if no safety snapshot is taken before a restore even though an etcd member is
+     * still running.
+     */
+    private static final String NO_SAFETY_SNAPSHOT = "no-safety-snapshot";
+
+    public enum SaveMethod {
+        /** The snapshot is streamed through SSH to the machine that runs runbook, using the host's certificates. */
+        TUNNEL,
+        NODE
+    }
+
+    public record Parameters(
+            @Doc("Destination file or backup store. A file is written on the controller with via: tunnel, or on the"
+                    + " host with via: node. A store is specified as a URL: s3://bucket/prod,"
+                    + " sftp://host/directory/prod or file:///directory/prod. If encrypt_to or sign_with is set,"
+                    + " an absolute path is also treated as a store. By default, the snapshot is saved in the run"
+                    + " directory.")
+            Optional<String> to,
+
+            @Doc("The age public keys of the recipients who can decrypt the backup. Applies only to a store."
+                    + " Without encryption, anyone who can read the store can read every Secret in the cluster.")
+            List<String> encryptTo,
+
+            @Doc("Private SSH key on the controller that is used to sign the backup manifest. Applies only to a store.")
+            Optional<Path> signWith,
+
+            @Doc("How the snapshot is saved. With `tunnel`, it is streamed to the controller. With `node`, it is"
+                    + " saved on the host. If `to` is not set, --no-download implies `node`.")
+            @Default("tunnel")
+            SaveMethod via,
+
+            @Doc("Skip the snapshot instead of rejecting the run if every member is down. If a member is running"
+                    + " but not responding, `allow` must also list no-safety-snapshot.")
+            @Default("false")
+            boolean ifPossible,
+
+            @Doc("Skip the snapshot if the database is larger than this size in MB, and a later switch-data step"
+                    + " retains the data of at least two members that have a leader. `runbook revert` restores the"
+                    + " retained data and does not need the snapshot.")
+            Optional<Integer> maxMb,
+
+            @Doc("Problem codes to report as warnings instead of errors.")
+            List<String> allow) {
+        public Parameters {
+            if (maxMb.orElse(0) < 0) {
+                throw new IllegalArgumentException("`max_mb` must not be negative");
+            }
+            if (via == SaveMethod.NODE && to.isPresent() && !to.get().startsWith("/")) {
+                throw new IllegalArgumentException(
+                        "with `via: node`, `to` must be an absolute path on the host, but is " + to.get());
+            }
+            encryptTo = List.copyOf(encryptTo);
+            if (isBackupStore(to, via, encryptTo, signWith)) {
+                BackupBaseName.validateStoreAndName(to.orElseThrow(), Optional.empty());
+                BackupBaseName.checkRecipients(encryptTo);
+            } else if (!encryptTo.isEmpty() || signWith.isPresent()) {
+                throw new IllegalArgumentException(
+                        "`encrypt_to` and `sign_with` require `via: tunnel` and a backup store in `to`, such as"
+                                + " s3://bucket/prod");
+            }
+        }
+
+        /** Returns the backup store that the {@code to} parameter names, or empty if it names a file. */
+        Optional<String> store() {
+            if (to.isEmpty() || !isBackupStore(to, via, encryptTo, signWith)) {
+                return Optional.empty();
+            }
+            return Optional.of(to.get().replaceFirst("/+$", ""));
+        }
+
+        /**
+         * Returns whether the snapshot's destination is a backup store rather than a plain file. A path is treated as a
+         * store directory if encryption or signing is requested, because plain snapshot files support neither.
+         */
+        private static boolean isBackupStore(
+                Optional<String> to, SaveMethod via, List<String> encryptTo, Optional<Path> signWith) {
+            return to.isPresent()
+                    && (BackupBaseName.isStoreUrl(to.get())
+                            || (via == SaveMethod.TUNNEL && (!encryptTo.isEmpty() || signWith.isPresent())));
+        }
+    }
+
+    public SnapshotStep() {
+        super(
+                "snapshot",
+                Parameters.class,
+                "Saves a snapshot from one reachable member, on the controller or on the host, and verifies its hash.",
+                StepExecutionRole.MUST_RUN,
+                StepExecutionRole.PREPARATION_ONLY,
+                ControlPlaneRoles.SAVES_SNAPSHOT);
+    }
+
+    @Override
+    public List<StepOutputDeclaration> outputs() {
+        return List.of(new StepOutputDeclaration(
+                "path",
+                ValueType.STRING,
+                "Path of the snapshot, or the location of the backup in its store. Empty if no snapshot is saved."));
+    }
+
+    @Override
+    public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
+        return StepConditions.of(StepCategory.OBSERVES).withStateFlagsToSet(ControlPlaneFlag.SNAPSHOT_SAVED);
+    }
+
+    @Override
+    public boolean toleratesUnreachableHosts(RawStepParameter parameters) {
+        return true;
+    }
+
+    @Override
+    public List<Problem> checkLocalFiles(Parameters parameters, SnapshotReader snapshots, ControllerFileAccess files) {
+        boolean writesLocalFile =
+                parameters.via() == SaveMethod.TUNNEL && parameters.store().isEmpty();
+        return writesLocalFile ? SnapshotFileChecks.checkSnapshotTarget(files, parameters.to()) : List.of();
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
+        var tooLarge = parameters.maxMb().flatMap(limit -> skipSnapshotOfLargeDatabase(context, limit));
+        if (tooLarge.isPresent()) {
+            return tooLarge.get();
+        }
+        var chosen = chooseSourceHost(context);
+        if (chosen.isEmpty()) {
+            return planWithoutReachableMember(parameters, context);
+        }
+        if (parameters.ifPossible()
+                && parameters.allow().contains(NO_SAFETY_SNAPSHOT)
+                && LeastDisruptiveHostSelector.computeHostPriority(
+                                context.cluster().of(chosen.get()))
+                        == LeastDisruptiveHostSelector.LEADERLESS) {
+            return skipSnapshotOfLeaderlessMember(chosen.get());
+        }
+        if (parameters.store().isPresent()) {
+            return planBackup(parameters, parameters.store().get(), context, chosen.get());
+        }
+        // If the members form two clusters, each cluster needs a snapshot. Multiple snapshots are supported only if
+        // they are downloaded to the controller.
+        boolean keepsOnHost = !context.snapshots().remoteOnlyBackups().isEmpty()
+                && parameters.to().isEmpty()
+                && context.cluster().groupByCluster().size() == 1;
+        return switch (keepsOnHost ? SaveMethod.NODE : parameters.via()) {
+            case TUNNEL -> planSnapshotStreaming(parameters, context, chosen.get());
+            case NODE -> planSaveOnHost(parameters, context, chosen.get());
+        };
+    }
+
+    /**
+     * Skips a safety snapshot that would delay a restore noticeably. The snapshot is still taken unless the
+     * current data of a single working cluster would be retained on at least two hosts.
+     */
+    private static Optional<StepPlan> skipSnapshotOfLargeDatabase(ControlPlaneContext context, long limitMegabytes) {
+        long size = context.cluster().largestDatabaseBytes();
+        var copies = context.streamTargetHostFacts()
+                .filter(host -> host.findMemberStatusIfLeaderKnown().isPresent())
+                .map(HostFacts::host)
+                .toList();
+        if (size / 1_000_000 <= limitMegabytes
+                || copies.size() < 2
+                || context.cluster().groupByCluster().size() > 1
+                || !context.isStateFlagSetByLaterStep(ControlPlaneFlag.SWITCHED)) {
+            return Optional.empty();
+        }
+        // The summary of a plan omits a step without actions, so the note alone would not reach the operator.
+        var problem = Problem.onCommandLine(
+                NO_SAFETY_SNAPSHOT,
+                "no snapshot is saved on the controller, because the database (" + size / 1_000_000
+                        + " MB) is larger than " + limitMegabytes + " MB",
+                "the current data is retained on " + String.join(", ", copies));
+        return Optional.of(skipSnapshot(
+                problem.summary() + ". The current data is retained on " + String.join(", ", copies)
+                        + ", and `runbook revert` can restore it from there",
+                List.of(problem.asWarning())));
+    }
+
+    /** Returns a timeout based on the size of the member's database, because no fixed timeout suits all sizes. */
+    private static Duration computeSnapshotTimeout(ControlPlaneContext context, String chosen) {
+        var member = context.cluster().of(chosen).member().orElseThrow();
+        return context.timeoutOrDefault(
+                StreamSnapshot.computeSnapshotTimeout(member.data().databaseBytes()));
+    }
+
+    /**
+     * Chooses the member to take the snapshot from. It must be reachable and have a leader. A follower is preferred,
+     * because a snapshot causes load. If the members form several clusters, uses the largest.
+     */
+    private static Optional<String> chooseSourceHost(ControlPlaneContext context) {
+        return context.cluster().groupByCluster().stream()
+                .flatMap(cluster -> chooseSourceHost(context, cluster).stream())
+                .findFirst();
+    }
+
+    private static Optional<String> chooseSourceHost(ControlPlaneContext context, ObservedEtcdCluster cluster) {
+        return LeastDisruptiveHostSelector.choosePreferredHost(
+                context.stepHosts().stream().filter(cluster.hosts()::contains).toList(),
+                host -> LeastDisruptiveHostSelector.computeHostPriority(
+                        context.cluster().of(host)));
+    }
+
+    private static StepPlan planBackup(
+            Parameters parameters, String store, ControlPlaneContext context, String chosen) {
+        var target = new BackupTarget(
+                store,
+                BackupBaseName.computeBaseName(context, store, Optional.empty()),
+                BackupTarget.SNAPSHOT,
+                parameters.encryptTo(),
+                parameters.signWith());
+        var outputs = Map.<String, Object>of("path", target.location());
+        if (!context.host().equals(chosen)) {
+            return planNoOpForHostNotTakingSnapshot(chosen, outputs);
+        }
+        var member = context.facts().member().orElseThrow();
+        Optional<Problem> unencrypted = Optional.empty();
+        if (parameters.encryptTo().isEmpty()) {
+            unencrypted = Optional.of(createUnencryptedWarning(target));
+        }
+        return PlannedActions.builder()
+                .actions(List.of(new BackupAction.BackUpSnapshot(
+                        member.access(),
+                        Optional.of(member.databasePath()),
+                        target,
+                        computeSnapshotTimeout(context, chosen))))
+                .outputs(outputs)
+                .warnings(listWarnings(parameters, context, unencrypted))
+                .build();
+    }
+
+    /** A safety snapshot has no destination, and needs no warning about the v2 API because a restore has its own. */
+    private static List<Problem> listWarnings(
+            Parameters parameters, ControlPlaneContext context, Optional<Problem> accepted) {
+        var v2 = parameters.to().flatMap(_ -> SnapshotFileChecks.checkV2Api(context.cluster()));
+        return Stream.concat(accepted.stream(), v2.stream())
+                .map(Problem::asWarning)
+                .toList();
+    }
+
+    private static Problem createUnencryptedWarning(BackupTarget target) {
+        return Problem.onCommandLine(
+                        "backup-not-encrypted",
+                        "the backup " + target.location()
+                                + " is not encrypted; anyone who can read the store can read every Secret in the"
+                                + " cluster",
+                        "set encrypt_to to an age public key; generate a key with `age-keygen -o FILE`")
+                .asWarning();
+    }
+
+    private static StepPlan planSnapshotStreaming(Parameters parameters, ControlPlaneContext context, String chosen) {
+        var target =
+                parameters.to().map(Path::of).orElse(context.run().artifacts().resolve("snapshot.db"));
+        var outputs = Map.<String, Object>of("path", target.toString());
+        if (context.host().equals(chosen)) {
+            return planDownload(parameters, context, outputs, target);
+        }
+        var other = findSplitClusterToSnapshot(context);
+        if (other.isEmpty() || parameters.to().isPresent()) {
+            return planNoOpForHostNotTakingSnapshot(chosen, outputs);
+        }
+        var file = target.resolveSibling("snapshot-of-" + other.get().id() + ".db");
+        return planDownload(parameters, context, outputs, file);
+    }
+
+    /**
+     * Returns the etcd cluster, other than the largest, whose snapshot this host takes. This applies only if the
+     * members have split into several clusters, each of which gets its own snapshot.
+     */
+    private static Optional<ObservedEtcdCluster> findSplitClusterToSnapshot(ControlPlaneContext context) {
+        return context.cluster().groupByCluster().stream()
+                .skip(1)
+                .filter(cluster -> chooseSourceHost(context, cluster)
+                        .filter(context.host()::equals)
+                        .isPresent())
+                .findFirst();
+    }
+
+    private static StepPlan planDownload(
+            Parameters parameters, ControlPlaneContext context, Map<String, Object> outputs, Path target) {
+        var member = context.facts().member().orElseThrow();
+        var problem = checkDiskSpace(context, member.data().databaseBytes(), target);
+        if (problem.isPresent() && !parameters.allow().contains(problem.get().code())) {
+            return StepPlan.PlanningFailure.createFailure(problem.get());
+        }
+        return PlannedActions.builder()
+                .actions(List.of(new StreamSnapshot(
+                        member.access(),
+                        Optional.of(member.databasePath()),
+                        target,
+                        computeSnapshotTimeout(context, context.host()))))
+                .outputs(outputs)
+                .warnings(listWarnings(parameters, context, problem))
+                .build();
+    }
+
+    /** Returns a problem if the local disk lacks space for the snapshot. A full disk would also block the journal. */
+    private static Optional<Problem> checkDiskSpace(ControlPlaneContext context, long size, Path target) {
+        long free = context.files().getFreeDiskBytes(target);
+        return free >= size
+                ? Optional.empty()
+                : Optional.of(Problem.onCommandLine(
+                        "no-space",
+                        "the snapshot needs up to " + size / 1_000_000 + " MB, but " + target.getParent()
+                                + " on the controller has only " + free / 1_000_000 + " MB free",
+                        "free up disk space, or set RUNBOOK_STATE to a directory with more free space"));
+    }
+
+    /** Plans a snapshot that etcdctl saves on the host. The etcdctl binary may come from the member's image. */
+    private static StepPlan planSaveOnHost(Parameters parameters, ControlPlaneContext context, String chosen) {
+        var facts = context.cluster().of(chosen);
+        var member = facts.member().orElseThrow();
+        var layout = RestoreDirectoryLayout.of(member, context.run());
+        var directory = layout.workDirectory();
+        var target = parameters.to().orElse(directory + "/saved.db");
+        var outputs = Map.<String, Object>of("path", target);
+        if (!context.host().equals(chosen)) {
+            return planNoOpForHostNotTakingSnapshot(chosen, outputs);
+        }
+        var tool = EtcdctlLocator.find(facts, member);
+        if (tool.isEmpty()) {
+            return context.createPlanningFailure(
+                    "no-etcdctl",
+                    "the host has neither etcdctl nor ctr to run etcdctl from the etcd image",
+                    "install etcdctl on the host, or use `via: tunnel` without --no-download, in which case `to` is a"
+                            + " file on the controller");
+        }
+        var actions = new ActionListBuilder(context.predictedHostState());
+        Optional<Problem> noSpace = parameters.to().isEmpty() ? checkDiskSpace(context, member) : Optional.empty();
+        if (noSpace.isPresent() && !parameters.allow().contains(noSpace.get().code())) {
+            return StepPlan.PlanningFailure.createFailure(noSpace.get());
+        }
+        if (parameters.to().isEmpty()) {
+            actions.ensureDirectory(directory, layout.workDirectoryAttributes());
+        }
+        actions.add(new EtcdDataAction.SaveSnapshot(
+                tool.get(), member.access(), target, computeSnapshotTimeout(context, chosen)));
+        return PlannedActions.builder()
+                .actions(actions.toList())
+                .outputs(outputs)
+                .warnings(listWarnings(parameters, context, noSpace))
+                .build();
+    }
+
+    /** Checks that the host has room for the saved snapshot, the snapshot to restore and the restored data. */
+    private static Optional<Problem> checkDiskSpace(ControlPlaneContext context, MemberFacts member) {
+        var data = member.data();
+        long needed =
+                data.databaseBytes() + data.walBytes() + 2 * context.snapshots().largestSnapshotSize();
+        return data.freeBytes() >= needed
+                ? Optional.empty()
+                : Optional.of(Problem.onHost(
+                        context.host(),
+                        "no-space",
+                        "saving a snapshot next to " + data.path()
+                                + " increases the disk space that the run needs to "
+                                + ByteSizeFormatter.format(needed) + ", but only "
+                                + ByteSizeFormatter.format(data.freeBytes()) + " is free",
+                        "save the snapshot on the controller by using via: tunnel without --no-download, or free up"
+                                + " disk space. Do not delete a directory that contains ONLY-COPY"));
+    }
+
+    private static StepPlan planWithoutReachableMember(Parameters parameters, ControlPlaneContext context) {
+        var running = context.streamTargetHostFacts()
+                .filter(MemberDiagnostics::isRunningButUnreachable)
+                .map(HostFacts::host)
+                .toList();
+        if (!parameters.ifPossible()) {
+            return failWithNoReachableMember(context, running);
+        }
+        if (running.isEmpty()) {
+            return skipSnapshot("no member is reachable, so no snapshot is saved", List.of());
+        }
+        var problem = Problem.onCommandLine(
+                NO_SAFETY_SNAPSHOT,
+                "etcd is running on " + String.join(", ", running)
+                        + ", but no member can provide a snapshot, so the current cluster data would not be saved on"
+                        + " the controller: "
+                        + MemberDiagnostics.describeUnreachableReasons(context),
+                "make at least one member reachable, or accept this problem with -e 'allow=[\"" + NO_SAFETY_SNAPSHOT
+                        + "\"]' (or allow: on this step)");
+        return parameters.allow().contains(NO_SAFETY_SNAPSHOT)
+                ? skipSnapshot(
+                        "NO SNAPSHOT IS SAVED: etcd is running, but no member is responding",
+                        List.of(problem.asWarning()))
+                : StepPlan.PlanningFailure.createFailure(problem);
+    }
+
+    /**
+     * Skips the snapshot because the etcd member has no leader, if the user has allowed skipping it. The member still
+     * responds, but the run would fail if the member restarted before the snapshot was taken.
+     */
+    private static StepPlan skipSnapshotOfLeaderlessMember(String host) {
+        var problem = Problem.onCommandLine(
+                NO_SAFETY_SNAPSHOT,
+                "the member on " + host
+                        + " has no leader and may stop responding at any time, so no snapshot of the current cluster"
+                        + " data is saved on the controller",
+                "the member's data directory is retained on its host");
+        return skipSnapshot(
+                "NO SNAPSHOT IS SAVED: the member on " + host + " has no leader", List.of(problem.asWarning()));
+    }
+
+    private static StepPlan skipSnapshot(String note, List<Problem> warnings) {
+        return PlannedActions.builder()
+                .outputs(Map.of("path", ""))
+                .notes(List.of(note))
+                .warnings(warnings)
+                .build();
+    }
+
+    /** Fails the step because no etcd member is reachable, and includes any problems from fact gathering. */
+    private static StepPlan failWithNoReachableMember(ControlPlaneContext context, List<String> running) {
+        var problems = new ArrayList<Problem>();
+        problems.add(Problem.onCommandLine(
+                "no-member-reachable",
+                "cannot save a snapshot because no member is reachable: "
+                        + MemberDiagnostics.describeUnreachableReasons(context),
+                running.isEmpty()
+                                && MemberDiagnostics.findFactGatheringProblems(context)
+                                        .isEmpty()
+                        ? MemberDiagnostics.START_MEMBERS_HINT
+                                + ". Alternatively, set `if_possible` to let the run continue without a snapshot"
+                        : MemberDiagnostics.suggestFix(context)));
+        problems.addAll(MemberDiagnostics.findFactGatheringProblems(context));
+        return new StepPlan.PlanningFailure(problems);
+    }
+
+    private static StepPlan planNoOpForHostNotTakingSnapshot(String chosen, Map<String, Object> outputs) {
+        return PlannedActions.builder()
+                .outputs(outputs)
+                .notes(List.of("the snapshot is taken on " + chosen))
+                .build();
+    }
+}

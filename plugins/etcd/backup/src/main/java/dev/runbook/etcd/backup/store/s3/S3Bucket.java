@@ -1,0 +1,142 @@
+package dev.runbook.etcd.backup.store.s3;
+
+import dev.runbook.engine.transport.shell.TaskWatchdog;
+import dev.runbook.engine.transport.shell.TaskWatchdog.TaskStoppedException;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** The client and settings shared by all requests to one bucket. */
+record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, AwsCredentialsProvider credentials) {
+    String name() {
+        return location.bucket();
+    }
+
+    String toKey(String objectName) {
+        return location.prefix() + objectName;
+    }
+
+    /** Returns the URL of an object, or of the whole store if the name is empty. */
+    String formatUrl(String objectName) {
+        return location.url() + (objectName.isEmpty() ? "" : "/" + objectName);
+    }
+
+    void setTransferTimeout(AwsRequestOverrideConfiguration.Builder request) {
+        request.apiCallTimeout(limits.transferTimeout());
+    }
+
+    /** Sends a request that needs an AWS permission such as {@code s3:PutObject}, and translates SDK failures. */
+    <T> T sendRequest(String permission, String objectName, Function<S3Client, T> request) throws BackupStoreException {
+        try {
+            return request.apply(client);
+        } catch (SdkException e) {
+            throw new S3ErrorTranslator(location, credentials, permission, formatUrl(objectName))
+                    .translateSdkException(e);
+        }
+    }
+
+    /** Sends a request with a body. A socket has no timeout for writing, so a watchdog notices a server that stops reading. */
+    <T> T sendUpload(String objectName, byte[] buffer, int length, BiFunction<S3Client, RequestBody, T> request)
+            throws BackupStoreException {
+        try {
+            return TaskWatchdog.runUntilStalled(
+                    limits.callTimeout(),
+                    watchdog -> sendRequest(
+                            "s3:PutObject",
+                            objectName,
+                            s3 -> request.apply(s3, toRequestBody(buffer, length, watchdog))));
+        } catch (TaskStoppedException e) {
+            throw BackupStoreException.forUnreachableStore(
+                    "upload of " + formatUrl(objectName) + " stopped: " + e.getMessage(),
+                    "check the network and the S3 server, then try again");
+        }
+    }
+
+    /** Wraps a buffer as a request body, avoiding the copy that the SDK would make of an array. */
+    private static RequestBody toRequestBody(byte[] buffer, int length, TaskWatchdog watchdog) {
+        return RequestBody.fromContentProvider(
+                () -> new FilterInputStream(new ByteArrayInputStream(buffer, 0, length)) {
+                    @Override
+                    public int read(byte[] target, int offset, int count) throws IOException {
+                        watchdog.recordProgress();
+                        return super.read(target, offset, count);
+                    }
+                },
+                length,
+                "application/octet-stream");
+    }
+
+    void deleteObject(String name) throws BackupStoreException {
+        sendRequest(
+                "s3:DeleteObject",
+                name,
+                s3 -> s3.deleteObject(request -> request.bucket(name()).key(toKey(name))));
+    }
+
+    /** Returns an object's metadata, or empty if the object does not exist or the credentials may not read it. */
+    Optional<HeadObjectResponse> headObject(String name) throws BackupStoreException {
+        try {
+            return Optional.of(sendRequest(
+                    "s3:GetObject",
+                    name,
+                    _ -> client.headObject(request -> request.bucket(name()).key(toKey(name)))));
+        } catch (BackupStoreException e) {
+            return switch (e.kind()) {
+                case MISSING, DENIED -> Optional.empty();
+                case INVALID, ALREADY_EXISTS, RETAINED, UNREACHABLE, DAMAGED, OTHER -> throw e;
+            };
+        }
+    }
+
+    /**
+     * Fails if an S3 object with this name exists. The check uses a list request, because its error response explains
+     * problems with the bucket, region or credentials, whereas a HEAD response has no body. The check passes if the
+     * credentials permit only writes.
+     */
+    void requireObjectAbsent(String name) throws BackupStoreException {
+        var key = toKey(name);
+        var listed = sendRequest("s3:ListBucket", name, _ -> {
+            try {
+                var found = client.listObjectsV2(
+                        request -> request.bucket(name()).prefix(key).maxKeys(1));
+                return Optional.of(found.contents().stream()
+                        .anyMatch(object -> object.key().equals(key)));
+            } catch (S3Exception e) {
+                if (S3ErrorTranslator.getErrorCode(e).equals("AccessDenied")) {
+                    return Optional.<Boolean>empty();
+                }
+                throw e;
+            }
+        });
+        if (listed.isPresent() ? listed.get() : headObject(name).isPresent()) {
+            throw BackupStoreException.forExistingObject(formatUrl(name));
+        }
+    }
+
+    /**
+     * Sends an S3 write request with {@code If-None-Match: *}. Retries without the header if the server does not
+     * support conditional writes.
+     */
+    static <T> T sendConditionalWrite(Function<@Nullable String, T> call) {
+        try {
+            return call.apply("*");
+        } catch (S3Exception e) {
+            if (e.statusCode() == 501 || S3ErrorTranslator.getErrorCode(e).equals("NotImplemented")) {
+                return call.apply(null);
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package dev.runbook.etcd.backup.store.s3;
+
+import dev.runbook.engine.formats.text.CountFormatter;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.useragent.BusinessMetricFeatureId;
+
+/** Converts the failure of an S3 request into a readable message with a hint. */
+record S3ErrorTranslator(S3Location location, AwsCredentialsProvider credentials, String permission, String objectUrl) {
+    private static final Pattern EXPECTED_REGION = Pattern.compile("expecting '([a-z0-9-]+)'");
+    private static final Pattern LOCKED =
+            Pattern.compile("object lock|worm|retention|retained|legal hold", Pattern.CASE_INSENSITIVE);
+
+    private static final Map<String, String> CREDENTIAL_SOURCES = Map.of(
+            BusinessMetricFeatureId.CREDENTIALS_JVM_SYSTEM_PROPERTIES.value(), " from the JVM system properties",
+            BusinessMetricFeatureId.CREDENTIALS_ENV_VARS.value(), " from the environment (AWS_ACCESS_KEY_ID)",
+            BusinessMetricFeatureId.CREDENTIALS_PROFILE.value(), " from a profile (~/.aws)",
+            BusinessMetricFeatureId.CREDENTIALS_IMDS.value(), " from the IAM role of this machine");
+
+    BackupStoreException translateSdkException(SdkException failure) {
+        var credentialFailure = findCause(failure, S3Credentials.UnavailableException.class);
+        if (credentialFailure.isPresent()) {
+            return credentialFailure.get().toStoreException();
+        }
+        return failure instanceof AwsServiceException error ? fromErrorResponse(error) : fromConnectionFailure(failure);
+    }
+
+    /**
+     * Returns the server's error code, such as {@code NoSuchBucket}, or an empty string if the response has no body.
+     */
+    static String getErrorCode(AwsServiceException error) {
+        return Optional.ofNullable(error.awsErrorDetails())
+                .map(details -> details.errorCode())
+                .orElse("");
+    }
+
+    private BackupStoreException fromErrorResponse(AwsServiceException error) {
+        var code = getErrorCode(error);
+        var text = Optional.ofNullable(error.awsErrorDetails())
+                .map(details -> details.errorMessage())
+                .orElse("");
+        var message = objectUrl + ": " + (code.isEmpty() ? "HTTP status " + error.statusCode() : code)
+                + (text.isEmpty() ? "" : ": " + text);
+        if (error.statusCode() == 301 || error.statusCode() == 307 || code.equals("AuthorizationHeaderMalformed")) {
+            var region = findRegion(error, text);
+            return BackupStoreException.forInvalidArgument(
+                    "bucket " + location.bucket() + " is in "
+                            + region.map(name -> "region " + name).orElse("a different region"),
+                    "add region=" + region.orElse("REGION") + " to the store URL");
+        }
+        if (permission.equals("s3:DeleteObject")
+                && LOCKED.matcher(code + " " + text).find()) {
+            return new BackupStoreException(
+                    FailureKind.RETAINED, message, "wait until the retention period of the object ends");
+        }
+        return switch (code) {
+            case "NoSuchBucket" ->
+                new BackupStoreException(
+                        FailureKind.MISSING,
+                        "bucket " + location.bucket() + " does not exist"
+                                + location.endpoint().map(url -> " at " + url).orElse(""),
+                        "create the bucket, or correct the store URL");
+            case "RequestTimeTooSkewed" ->
+                BackupStoreException.forAccessDenied(
+                        objectUrl + ": the clock skew between this machine ("
+                                + Instant.now().truncatedTo(ChronoUnit.SECONDS) + ") and the server ("
+                                + findHeader(error, "Date").orElse("unknown") + ") is too large",
+                        "correct the clock of this machine; run `timedatectl` to check whether it is synchronized");
+            case "ExpiredToken", "TokenRefreshRequired", "InvalidToken" ->
+                BackupStoreException.forAccessDenied(message, "get new credentials, then try again");
+            case "InvalidAccessKeyId", "SignatureDoesNotMatch" ->
+                BackupStoreException.forAccessDenied(
+                        message, "check the credentials; the server rejected " + describeCredentials());
+            case "BadDigest", "InvalidDigest", "XAmzContentSHA256Mismatch", "IncompleteBody" ->
+                BackupStoreException.forCorruptData(
+                        message, "try again; if the error persists, check for memory or network faults");
+            default -> fromHttpStatus(error, message);
+        };
+    }
+
+    private BackupStoreException fromHttpStatus(AwsServiceException error, String message) {
+        if (error.statusCode() == 401 || error.statusCode() == 403) {
+            return BackupStoreException.forAccessDenied(
+                    message + " (" + permission + ")",
+                    "grant " + describeCredentials() + " the " + permission + " permission on " + location.bucket()
+                            + "/" + location.prefix() + "*");
+        }
+        if (error.statusCode() == 404) {
+            return BackupStoreException.forMissingObject(objectUrl + " does not exist");
+        }
+        if (error.statusCode() == 412 || getErrorCode(error).equals("ConditionalRequestConflict")) {
+            return permission.equals("s3:GetObject")
+                    ? BackupStoreException.forCorruptData(
+                            objectUrl + " was replaced while it was being read", "try again")
+                    : BackupStoreException.forExistingObject(objectUrl);
+        }
+        if (error.statusCode() == 507 || getErrorCode(error).contains("Quota")) {
+            return new BackupStoreException(
+                    FailureKind.OTHER, message, "free up space on the storage server, or increase the quota");
+        }
+        if (error.statusCode() >= 500 || error.isThrottlingException()) {
+            return BackupStoreException.forUnreachableStore(
+                    message + " (" + CountFormatter.format(countAttempts(error), "attempt") + ")",
+                    "check the status of the storage server, then try again");
+        }
+        return new BackupStoreException(FailureKind.OTHER, message, "fix the error that the server reported");
+    }
+
+    /** Returns the number of attempts made for a request, or 1 if the SDK does not report it. */
+    private static int countAttempts(SdkException failure) {
+        return Math.max(1, Optional.ofNullable(failure.numAttempts()).orElse(1));
+    }
+
+    private static Optional<String> findRegion(AwsServiceException error, String text) {
+        var expected = EXPECTED_REGION.matcher(text);
+        return expected.find() ? Optional.of(expected.group(1)) : findHeader(error, "x-amz-bucket-region");
+    }
+
+    private static Optional<String> findHeader(AwsServiceException error, String name) {
+        return Optional.ofNullable(error.awsErrorDetails())
+                .flatMap(details -> Optional.ofNullable(details.sdkHttpResponse()))
+                .flatMap(response -> response.firstMatchingHeader(name));
+    }
+
+    /** Describes the S3 credentials for a message, as in {@code the access key ...MPLE from the environment}. */
+    private String describeCredentials() {
+        try {
+            var resolved = credentials.resolveCredentials();
+            var key = resolved.accessKeyId();
+            // The AWS SDK reports credential sources as a comma-separated list of codes, most recently used first.
+            var source = resolved.providerName().orElse("").replaceFirst(",.*", "");
+            return "the access key ..." + key.substring(Math.max(0, key.length() - 4))
+                    + CREDENTIAL_SOURCES.getOrDefault(source, "");
+        } catch (SdkException unavailable) {
+            return "the credentials";
+        }
+    }
+
+    /** Converts a failure without a server response, such as missing credentials, a TLS error or a timeout. */
+    private BackupStoreException fromConnectionFailure(SdkException failure) {
+        var server = location.endpoint().map(Object::toString).orElse("AWS");
+        var untrusted = findCause(failure, SSLException.class);
+        if (untrusted.isPresent()) {
+            return BackupStoreException.forUnreachableStore(
+                    "cannot establish a trusted TLS connection to " + server + ": "
+                            + untrusted.get().getMessage(),
+                    location.ca().isPresent()
+                            ? "check that " + location.ca().get()
+                                    + " contains the CA that signed the server certificate, and that the certificate"
+                                    + " is valid for the host name"
+                            : "if the server certificate is signed by a private CA, add ca=/path/ca.pem to the store"
+                                    + " URL");
+        }
+        if (findCause(failure, UnknownHostException.class).isPresent()) {
+            return BackupStoreException.forUnreachableStore(
+                    "cannot resolve the host name of " + server, "check the store URL and the DNS configuration");
+        }
+        var refused = findCause(failure, ConnectException.class);
+        if (refused.isPresent()) {
+            return BackupStoreException.forUnreachableStore(
+                    "cannot connect to " + server + ": " + refused.get().getMessage(),
+                    "check that the server is running and that the port and proxy settings are correct");
+        }
+        var text = String.valueOf(failure.getMessage());
+        if (text.startsWith("Unable to load credentials")) {
+            return BackupStoreException.forAccessDenied(
+                    "no credentials found for " + location.url(),
+                    "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add profile=NAME to the store URL");
+        }
+        return BackupStoreException.forUnreachableStore(
+                "no response for " + objectUrl + " after " + CountFormatter.format(countAttempts(failure), "attempt")
+                        + ": " + text,
+                "check the network, then try again");
+    }
+
+    private static <E extends Throwable> Optional<E> findCause(Throwable failure, Class<E> kind) {
+        for (Throwable next = failure; next != null; next = next.getCause()) {
+            if (kind.isInstance(next)) {
+                return Optional.of(kind.cast(next));
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,223 @@
+package dev.runbook.etcd.backup.store.s3;
+
+import dev.runbook.engine.transport.shell.TunnelledHttpClient;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStore.PresignedUrl;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.backup.store.BackupStoreException.FailureKind;
+import dev.runbook.etcd.backup.store.ObjectNameValidator;
+import dev.runbook.etcd.backup.store.ObjectUpload;
+import dev.runbook.etcd.backup.store.StoredObject;
+import dev.runbook.etcd.core.client.PemCertificates;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.TrustManager;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3Configuration;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.presigner.S3Presigner;
+
+/** A store that keeps objects under a prefix in an S3 bucket. */
+public final class S3Store implements BackupStore {
+    /** The validity period of a presigned URL. A download must start within this time, but may take longer. */
+    private static final Duration PRESIGNED_URL_VALIDITY = Duration.ofMinutes(10);
+
+    private final S3Bucket bucket;
+
+    private S3Store(S3Bucket bucket) {
+        this.bucket = bucket;
+    }
+
+    /** Opens the store at {@code s3://bucket/prefix}, with the credentials that {@link S3Credentials} selects. */
+    public static S3Store open(String url) throws BackupStoreException {
+        return open(url, S3RequestSettings.DEFAULTS);
+    }
+
+    static S3Store open(String url, S3RequestSettings limits) throws BackupStoreException {
+        var location = S3Location.parse(url);
+        var provider = S3Credentials.select(location);
+        var client = createClient(location, limits, provider);
+        return new S3Store(new S3Bucket(client, location, limits, provider));
+    }
+
+    S3Bucket bucket() {
+        return bucket;
+    }
+
+    @Override
+    public String url() {
+        return bucket.location().url();
+    }
+
+    @Override
+    public List<StoredObject> list(String prefix) throws BackupStoreException {
+        var request = ListObjectsV2Request.builder()
+                .bucket(bucket.name())
+                .prefix(bucket.toKey(ObjectNameValidator.validateNamePrefix(prefix)))
+                .build();
+        var listed = bucket.sendRequest(
+                "s3:ListBucket",
+                "",
+                s3 -> s3.listObjectsV2Paginator(request).contents().stream().toList());
+        int nameStart = bucket.location().prefix().length();
+        return listed.stream()
+                .map(found -> new StoredObject(found.key().substring(nameStart), found.size(), found.lastModified()))
+                .filter(found -> ObjectNameValidator.isValidObjectName(found.name()))
+                .sorted(Comparator.comparing(StoredObject::name))
+                .toList();
+    }
+
+    @Override
+    public InputStream read(String name) throws BackupStoreException {
+        return new S3Reader(bucket, ObjectNameValidator.validateObjectName(name));
+    }
+
+    @Override
+    public Optional<PresignedUrl> presign(String name) throws BackupStoreException {
+        ObjectNameValidator.validateObjectName(name);
+        var location = bucket.location();
+        var settings = bucket.client().serviceClientConfiguration();
+        var signer = S3Presigner.builder()
+                .region(settings.region())
+                .credentialsProvider(settings.credentialsProvider())
+                .serviceConfiguration(S3Configuration.builder()
+                        .pathStyleAccessEnabled(location.pathStyle())
+                        .build());
+        location.endpoint().ifPresent(signer::endpointOverride);
+        try (var signing = signer.build()) {
+            var url = bucket.sendRequest(
+                    "s3:GetObject",
+                    name,
+                    _ -> signing.presignGetObject(request -> request.signatureDuration(PRESIGNED_URL_VALIDITY)
+                                    .getObjectRequest(object ->
+                                            object.bucket(bucket.name()).key(bucket.toKey(name))))
+                            .url());
+            return Optional.of(new PresignedUrl(url.toString(), readCaCertificates(location)));
+        }
+    }
+
+    @Override
+    public ObjectUpload create(String name) throws BackupStoreException {
+        bucket.requireObjectAbsent(ObjectNameValidator.validateObjectName(name));
+        return new S3Upload(bucket, name);
+    }
+
+    @Override
+    public void delete(String name) throws BackupStoreException {
+        ObjectNameValidator.validateObjectName(name);
+        // Check for S3 Object Lock first. In a versioned bucket, deleting a locked object appears to succeed, but S3
+        // only adds a delete marker.
+        var found = bucket.headObject(name);
+        var until = found.map(object -> object.objectLockRetainUntilDate()).filter(Instant.now()::isBefore);
+        var held = found.filter(object -> "ON".equals(object.objectLockLegalHoldStatusAsString()));
+        if (until.isPresent() || held.isPresent()) {
+            throw new BackupStoreException(
+                    FailureKind.RETAINED,
+                    bucket.formatUrl(name) + " is protected by S3 Object Lock"
+                            + until.map(end -> " until " + end).orElse(" because the object has a legal hold"),
+                    until.isPresent()
+                            ? "delete the object after the retention period ends"
+                            : "remove the legal hold from the S3 object before deleting the object");
+        }
+        bucket.deleteObject(name);
+    }
+
+    @Override
+    public void close() {
+        bucket.client().close();
+    }
+
+    private static Optional<String> readCaCertificates(S3Location location) throws BackupStoreException {
+        try {
+            return location.ca().isPresent()
+                    ? Optional.of(Files.readString(location.ca().get()))
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw BackupStoreException.forInvalidArgument(
+                    "cannot read ca=" + location.ca().orElseThrow() + " in the store URL: " + e.getMessage(),
+                    "check the path and the file permissions");
+        }
+    }
+
+    private static S3Client createClient(
+            S3Location location, S3RequestSettings limits, AwsCredentialsProvider credentials)
+            throws BackupStoreException {
+        var http = UrlConnectionHttpClient.builder()
+                .connectionTimeout(Duration.ofSeconds(10))
+                .socketTimeout(limits.readTimeout());
+        if (location.ca().isPresent()) {
+            var trusted = loadTrustManagers(location.ca().get());
+            http.tlsTrustManagersProvider(() -> trusted);
+        }
+        var client = S3Client.builder()
+                .httpClientBuilder(http)
+                .credentialsProvider(credentials)
+                .overrideConfiguration(buildClientOverrideConfiguration(location, limits))
+                .forcePathStyle(location.pathStyle())
+                // Each upload has an MD5 checksum, which every server verifies. Some servers reject the SDK's own
+                // checksums or chunked encoding.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false));
+        location.region().map(Region::of).ifPresent(client::region);
+        if (location.endpoint().isPresent()) {
+            client.endpointOverride(location.endpoint().get());
+            client.region(Region.of(location.region().orElse("us-east-1")));
+        }
+        try {
+            return client.build();
+        } catch (SdkClientException e) {
+            throw BackupStoreException.forInvalidArgument(
+                    "cannot determine the region of bucket " + location.bucket() + ": " + e.getMessage(),
+                    "add region=REGION to the store URL, or endpoint=https://HOST:PORT if the server is not AWS");
+        }
+    }
+
+    private static ClientOverrideConfiguration buildClientOverrideConfiguration(
+            S3Location location, S3RequestSettings limits) {
+        var pause = BackoffStrategy.exponentialDelayHalfJitter(limits.initialBackoff(), Duration.ofSeconds(20));
+        var retries = AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                .maxAttempts(limits.attempts())
+                .backoffStrategy(pause)
+                .throttlingBackoffStrategy(pause)
+                .build();
+        var overrides =
+                ClientOverrideConfiguration.builder().retryStrategy(retries).apiCallTimeout(limits.callTimeout());
+        location.profile().ifPresent(overrides::defaultProfileName);
+        return overrides.build();
+    }
+
+    private static TrustManager[] loadTrustManagers(Path file) throws BackupStoreException {
+        try {
+            return TunnelledHttpClient.createTrustManagers(
+                    PemCertificates.parse(Files.readString(file, StandardCharsets.ISO_8859_1))
+                            .certificates());
+        } catch (IOException | GeneralSecurityException e) {
+            throw createInvalidCaFileException(file, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static BackupStoreException createInvalidCaFileException(Path file, String reason) {
+        return BackupStoreException.forInvalidArgument(
+                "cannot use ca=" + file + " in the store URL: " + reason,
+                "specify a PEM file that contains the certificate of the CA that signed the server certificate");
+    }
+}

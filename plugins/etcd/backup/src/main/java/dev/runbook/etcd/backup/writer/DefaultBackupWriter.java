@@ -1,0 +1,308 @@
+package dev.runbook.etcd.backup.writer;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.BackupStoreFile;
+import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.crypto.AgeRecipients;
+import dev.runbook.engine.crypto.BackupCryptoException;
+import dev.runbook.engine.crypto.EncodingStreams;
+import dev.runbook.engine.crypto.SshSigner;
+import dev.runbook.engine.formats.text.CountFormatter;
+import dev.runbook.engine.transport.shell.DownloadUrlProvider.DownloadUrl;
+import dev.runbook.etcd.backup.BackupJsonCodec;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.BackupManifest.StoredObjectInfo;
+import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.StreamDigest;
+import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
+import dev.runbook.etcd.backup.catalog.BackupCatalog;
+import dev.runbook.etcd.backup.catalog.BackupContinuity;
+import dev.runbook.etcd.backup.store.BackupStore;
+import dev.runbook.etcd.backup.store.BackupStoreException;
+import dev.runbook.etcd.backup.store.BackupStoreFactory;
+import dev.runbook.etcd.cluster.action.BackupAction;
+import dev.runbook.etcd.cluster.action.execution.BackupWriter;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.model.BackupTarget;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.store.StreamingRevisionScanner;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Writes compressed and encrypted backups to stores. Each part's manifest is written last, so a part without a manifest
+ * is incomplete.
+ */
+public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String controller, String version)
+        implements BackupWriter {
+    private static final int BUFFER_SIZE = 1 << 18;
+
+    /**
+     * Checks before a run that a backup can be written. The store must accept a new object, and the encryption and
+     * signing keys must be usable. Leaves nothing behind in the store.
+     *
+     * @throws IOException if the check fails. The one-line message gives the reason and a hint.
+     */
+    public void checkTargetIsWritable(BackupTarget target) throws IOException {
+        try (var store = stores.open(target.store());
+                var _ = store.create(target.name() + ".json")) {
+            AgeRecipients.of(target.recipients());
+            if (target.signingKey().isPresent()) {
+                SshSigner.read(target.signingKey().get(), Optional.empty());
+            }
+        } catch (BackupStoreException | BackupCryptoException e) {
+            throw appendHintToMessage(e);
+        }
+    }
+
+    @Override
+    public String write(BackupAction.BackUpSnapshot action, SnapshotStreamSource source)
+            throws IOException, NodeUnreachableException, MemberUnreachableException {
+        var manifest = writeSnapshot(action.target(), source);
+        return formatSummary(manifest)
+                + findWarning(manifest).map(warning -> "; " + warning).orElse("");
+    }
+
+    /** Writes an etcd snapshot to a backup store and returns its manifest. Can also be called outside a run. */
+    public BackupManifest writeSnapshot(BackupTarget target, SnapshotStreamSource source)
+            throws IOException, NodeUnreachableException, MemberUnreachableException {
+        var revision = new StreamingRevisionScanner();
+        try (var store = stores.open(target.store());
+                var metadata = new SnapshotMetadataCollector(source, readEarlierBackups(store, target))) {
+            var stored = writeBackupPart(store, target, "", plain -> {
+                var streamed = source.stream(new RevisionScanningOutputStream(plain, revision));
+                long latest = findLatestRevision(revision, target);
+                metadata.start(latest);
+                return new WrittenData(streamed.size(), streamed.sha256(), insertRevision(target, latest));
+            });
+            var snapshot = metadata.awaitResult();
+            return writeManifest(store, insertRevision(target, snapshot.revision()), stored, snapshot, source.run());
+        } catch (BackupStoreException | BackupCryptoException e) {
+            throw appendHintToMessage(e);
+        }
+    }
+
+    private static BackupTarget insertRevision(BackupTarget target, long revision) {
+        var name = BackupName.parse(target.stem()).orElseThrow();
+        return name.hasRevision()
+                ? target
+                : target.withStem(name.withRevision(revision).baseName());
+    }
+
+    private static long findLatestRevision(StreamingRevisionScanner scanner, BackupTarget target) throws IOException {
+        try {
+            return scanner.findLatestRevision(Path.of(target.name()));
+        } catch (InvalidSnapshotException e) {
+            throw new IOException("the member did not send a valid snapshot: " + e.getMessage(), e);
+        }
+    }
+
+    private Optional<BackupContinuity> readEarlierBackups(BackupStore store, BackupTarget target) {
+        try {
+            return Optional.of(new BackupContinuity(
+                    BackupCatalog.read(store, Optional.empty(), clock.instant()).clusters().stream()
+                            .filter(cluster -> cluster.name().equals(BackupName.parseClusterName(target.store())))
+                            .flatMap(cluster -> cluster.backups().stream())
+                            .toList()));
+        } catch (IOException e) {
+            // Credentials that may not list the store must still be able to back up. The result has a warning.
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a warning unless a snapshot is known to continue the earlier backups. */
+    public static Optional<String> findWarning(BackupManifest manifest) {
+        if (!(manifest.content() instanceof BackupManifest.Snapshot snapshot)) {
+            return Optional.empty();
+        }
+        return snapshot.lacksWritesOf().isEmpty()
+                ? Optional.of(
+                        "warning: the earlier backups could not be read, so this backup was not compared with them")
+                : snapshot.lacksWritesOf()
+                        .filter(names -> !names.isEmpty())
+                        .map(names -> "warning: the cluster is at revision " + Math.max(1, snapshot.revision())
+                                + ", and may have lost the writes in " + String.join(", ", names)
+                                + ", which pruning keeps. Run "
+                                + SuggestedCommand.of("doctor", "--backups", "STORE")
+                                        .inBackticks());
+    }
+
+    /**
+     * Writes a host's files to a backup store. The small archive is buffered in memory to list its files in the
+     * manifest.
+     */
+    @Override
+    public String write(BackupAction.BackUpFiles action, HostFileSource source)
+            throws IOException, NodeUnreachableException {
+        var target = action.target();
+        var archive = new ByteArrayOutputStream();
+        source.stream(archive);
+        var tar = archive.toByteArray();
+        var files = HostFileTarArchive.read(new ByteArrayInputStream(tar));
+        try (var store = stores.open(target.store())) {
+            var stored = writeBackupPart(store, target, ".tar", plain -> {
+                plain.write(tar);
+                return new WrittenData(tar.length, StreamDigest.of(tar).sha256(), target);
+            });
+            var content = new BackupManifest.Files(source.host(), action.profile(), files.computeChecksumsByPath());
+            return formatSummary(writeManifest(store, target, stored, content, source.run()));
+        } catch (BackupStoreException | BackupCryptoException e) {
+            throw appendHintToMessage(e);
+        } catch (MemberUnreachableException impossible) {
+            throw new IllegalStateException(
+                    "internal error: a backup of host files does not connect to etcd, but reported an unreachable"
+                            + " member",
+                    impossible);
+        }
+    }
+
+    @Override
+    public Optional<DownloadUrl> createDownloadUrl(BackupStoreFile file) {
+        try (var store = stores.open(file.store())) {
+            return store.presign(file.object())
+                    .map(signed -> new DownloadUrl(new SensitiveString(signed.url()), signed.caCertificates()));
+        } catch (BackupStoreException unavailable) {
+            // The backup store cannot provide a download URL, so the controller uploads the file to the host instead.
+            return Optional.empty();
+        }
+    }
+
+    private BackupManifest writeManifest(
+            BackupStore store,
+            BackupTarget target,
+            StoredObjectInfo stored,
+            BackupManifest.BackupContent content,
+            String run)
+            throws IOException {
+        var manifest = new BackupManifest(
+                BackupManifest.FORMAT,
+                target.stem(),
+                target.part(),
+                clock.instant(),
+                stored,
+                content,
+                new BackupManifest.CreatorInfo(controller, run, version),
+                Optional.of(target.parts()));
+        var json = BackupJsonCodec.write(manifest);
+        if (target.signingKey().isPresent()) {
+            var signature =
+                    SshSigner.read(target.signingKey().get(), Optional.empty()).sign(json, BackupManifest.NAMESPACE);
+            store.put(target.name() + ".json.sig", signature.getBytes(StandardCharsets.US_ASCII));
+        }
+        store.put(target.name() + ".json", json);
+        return manifest;
+    }
+
+    public static String formatSummary(BackupManifest manifest) {
+        var stored = manifest.stored();
+        return String.format(
+                Locale.ROOT,
+                "%s, %.1f MB stored as %s%s",
+                switch (manifest.content()) {
+                    case BackupManifest.Snapshot snapshot -> "revision " + snapshot.revision();
+                    case BackupManifest.Files files ->
+                        CountFormatter.format(files.files().size(), "file");
+                },
+                stored.size() / 1e6,
+                stored.object(),
+                stored.recipients().isEmpty() ? ", not encrypted" : "");
+    }
+
+    /**
+     * Appends the hint to the exception message, because the code that reports failed actions does not know about store
+     * or encryption errors.
+     */
+    private static IOException appendHintToMessage(IOException failure) {
+        var hint = switch (failure) {
+            case BackupStoreException store -> store.hint();
+            case BackupCryptoException crypto -> crypto.hint();
+            default -> "";
+        };
+        return new IOException(failure.getMessage() + (hint.isEmpty() ? "" : "; " + hint), failure);
+    }
+
+    /** An output stream that also passes its bytes to the revision scanner. */
+    private static final class RevisionScanningOutputStream extends FilterOutputStream {
+        private final StreamingRevisionScanner revision;
+
+        RevisionScanningOutputStream(OutputStream out, StreamingRevisionScanner revision) {
+            super(out);
+            this.revision = revision;
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            revision.scanChunk(ByteBuffer.wrap(bytes, from, length));
+            out.write(bytes, from, length);
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+    }
+
+    /** The source of a backup part's data, which writes the bytes and reports their size and hash. */
+    private interface BackupDataSource {
+        WrittenData writeTo(OutputStream plain)
+                throws IOException, NodeUnreachableException, MemberUnreachableException;
+    }
+
+    /** The size in bytes and the SHA-256 of the data before compression and encryption, and its final name. */
+    private record WrittenData(long size, String sha256, BackupTarget target) {}
+
+    /**
+     * Compresses, encrypts and uploads one backup part, and then reads it back for verification.
+     *
+     * @param extension the extension of the uncompressed file, such as {@code .tar}, or empty for none
+     */
+    private static StoredObjectInfo writeBackupPart(
+            BackupStore store, BackupTarget target, String extension, BackupDataSource content)
+            throws IOException, NodeUnreachableException, MemberUnreachableException {
+        var extensions = extension + ".zst" + (target.recipients().isEmpty() ? "" : ".age");
+        var name = target.name() + extensions;
+        WrittenData plain;
+        var uploaded = new StreamDigest();
+        try (var upload = store.create(name)) {
+            var stored = new BufferedOutputStream(uploaded.wrapStream(upload.outputStream()), BUFFER_SIZE);
+            try (var encoder = EncodingStreams.open(stored, AgeRecipients.of(target.recipients()))) {
+                plain = content.writeTo(encoder);
+            }
+            var finalName = plain.target().name() + extensions;
+            if (upload.tryRename(finalName)) {
+                name = finalName;
+            }
+            upload.publish();
+        }
+        verifyUpload(store, name, uploaded);
+        return new StoredObjectInfo(
+                name, uploaded.size(), uploaded.sha256(), plain.size(), plain.sha256(), target.recipients());
+    }
+
+    /**
+     * Reads the object back and compares it with the uploaded data, so that an unreadable backup is detected now
+     * instead of during a restore.
+     */
+    private static void verifyUpload(BackupStore store, String name, StreamDigest sent) throws IOException {
+        var downloaded = StreamDigest.digestAndClose(store.read(name));
+        if (downloaded.size() != sent.size() || !downloaded.sha256().equals(sent.sha256())) {
+            store.delete(name);
+            throw BackupStoreException.forCorruptData(
+                    name + " was uploaded with " + sent.size() + " bytes and SHA-256 " + sent.sha256()
+                            + ", but the store returned " + downloaded.size() + " bytes with SHA-256 "
+                            + downloaded.sha256() + "; the copy was deleted",
+                    "try again; if the error persists, use a different store");
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package dev.runbook.etcd.backup.schedule;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.runbook.GoldenFiles;
+import dev.runbook.LocalBinaries;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that systemd and the shell correctly interpret the rendered units and crontabs. */
+class ScheduleTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void rendersUnitsAndCrontabThatMatchGoldenFiles() throws Exception {
+        var units = SystemdTimerRenderer.render(
+                SampleSchedules.nightly("Mon..Fri 02:30", Optional.of(ZoneId.of("Europe/Berlin"))));
+        for (var unit : units.entrySet()) {
+            GoldenFiles.assertMatches("schedule/" + unit.getKey(), unit.getValue());
+        }
+        assertThat(units).hasSize(2);
+        GoldenFiles.assertMatches(
+                "schedule/crontab", renderCrontab(SampleSchedules.nightly("30 2 * * 1-5", Optional.empty())));
+    }
+
+    @Test
+    void rendersUnitsThatSystemdAnalyzeAccepts() throws Exception {
+        LocalBinaries.require("systemd-analyze");
+        for (var unit : SystemdTimerRenderer.render(SampleSchedules.nightly("Mon..Fri 02:30", Optional.empty()))
+                .entrySet()) {
+            Files.writeString(directory.resolve(unit.getKey()), unit.getValue());
+        }
+        assertThat(LocalBinaries.run(directory, "sh", "-c", "systemd-analyze verify ./runbook-backup-prod.*"))
+                .isEmpty();
+        LocalBinaries.run(
+                directory,
+                "systemd-analyze",
+                "security",
+                "--offline=yes",
+                "--threshold=30",
+                "./runbook-backup-prod.service");
+    }
+
+    /** Arguments must pass through cron and the shell and reach the binary unchanged. */
+    @Test
+    void preservesCrontabArgumentsThroughShell() throws Exception {
+        var line = renderCrontab(SampleSchedules.nightly("30 2 * * 1-5", Optional.empty()))
+                .lines()
+                .toList()
+                .getLast();
+        var command = line.substring(line.indexOf("/bin/true"), line.indexOf(" || echo"))
+                .replace("\\%", "%");
+        assertThat(LocalBinaries.run(directory, "sh", "-c", command.replaceFirst("/bin/true", "printf '%s\\\\n'"))
+                        .lines())
+                .containsSequence("-e", "to=/var/backups/it's 50% of $HOME $(id) \\ \"all\"/", "-e");
+    }
+
+    @Test
+    void rejectsSchedulesThatCronDoesNotSupport() throws Exception {
+        var run = SampleSchedules.nightly("Mon..Fri 02:30", Optional.of(ZoneId.of("Europe/Berlin")));
+        assertThatThrownBy(() -> CrontabRenderer.render(run))
+                .hasMessageContaining("omit the time zone, or use systemd");
+        assertThatThrownBy(() -> CrontabRenderer.render(runWithValue("to=" + "x".repeat(900))))
+                .hasMessageContaining("limits commands to 998 characters")
+                .hasMessageContaining("-e @FILE");
+        assertThatThrownBy(() -> CrontabRenderer.render(runWithValue("to=a\nb")))
+                .hasMessageContaining("to=a?b");
+        assertThatThrownBy(() -> CrontabRenderer.render(SampleSchedules.nightly("Mon..Fri 02:30", Optional.empty())))
+                .hasMessageContaining("use five fields");
+    }
+
+    @Test
+    void rejectsFilesThatSystemdServiceCannotRead() throws Exception {
+        var run = runWithValue("@/root/values.yml");
+        assertThatThrownBy(() -> SystemdTimerRenderer.render(run))
+                .hasMessageStartingWith("/root/values.yml cannot be read");
+    }
+
+    private static String renderCrontab(ScheduledRun run) throws InvalidScheduleException {
+        return CrontabRenderer.render(run).values().iterator().next();
+    }
+
+    private static ScheduledRun runWithValue(String value) {
+        return new ScheduledRun(
+                "run",
+                "Run",
+                "/bin/true",
+                "/run.yml",
+                List.of(),
+                List.of(value),
+                List.of(),
+                "@daily",
+                Optional.empty(),
+                Duration.ofHours(1));
+    }
+}

@@ -1,5 +1,0 @@
-/** Discovers a cluster's hosts from etcd's own data, starting from one host or file, and writes an inventory. */
-@NullMarked
-package dev.runbook.cluster.discovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Measures the latencies and the load of etcd members from their metrics and their hosts. */
-@NullMarked
-package dev.runbook.cluster.health;
-
-import org.jspecify.annotations.NullMarked;

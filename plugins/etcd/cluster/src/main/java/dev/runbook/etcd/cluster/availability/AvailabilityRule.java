@@ -1,0 +1,82 @@
+package dev.runbook.etcd.cluster.availability;
+
+import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.StepType;
+import dev.runbook.engine.language.Step;
+import dev.runbook.engine.runtime.plan.PlanRule;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.step.ControlPlaneAvailability;
+import dev.runbook.etcd.cluster.step.ControlPlaneAvailabilityCheck;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Orders and checks the steps of every plugin, so that etcd keeps its quorum and an API server stays available. */
+public final class AvailabilityRule implements PlanRule {
+    /**
+     * Extends the timeouts that apply during a rollback by the time that etcd members need to read their data, so that
+     * no timeout can abort a rollback while members are still starting.
+     */
+    @Override
+    public StepPlan adjustActions(
+            StepType<?> type, Record parameters, StepPlan.PlannedActions planned, StepContext context) {
+        if (context.facts().find(ClusterFacts.class).isEmpty()) {
+            return planned;
+        }
+        var readTime = Duration.ofSeconds(ControlPlaneContext.of(context).largestDatabaseBytes()
+                / ControlPlaneContext.SLOW_DISK_BYTES_PER_SECOND);
+        var actions = planned.actions().stream()
+                .map(action ->
+                        action instanceof WaitForProbeAction wait ? wait.withExtraRollbackTime(readTime) : action)
+                .toList();
+        return planned.withActions(actions);
+    }
+
+    @Override
+    public boolean requiresRollingUpdate(PendingStep step) {
+        return createCheck(step)
+                .filter(ControlPlaneAvailabilityCheck::needsRollingRestart)
+                .isPresent();
+    }
+
+    @Override
+    public Comparator<String> orderHosts(PendingStep step) {
+        return createCheck(step)
+                .map(check -> check.buildRestartOrder(ClusterFacts.from(step.gathered())))
+                .orElse(PlanRule.super.orderHosts(step));
+    }
+
+    @Override
+    public List<Problem> checkStep(Step source, PendingStep step) {
+        if (source.call().type().hasRole(StepExecutionRole.DECLARES_OUTAGE)) {
+            return List.of();
+        }
+        return createCheck(step)
+                .map(check -> check.findAvailabilityProblems(source.name()))
+                .orElse(List.of());
+    }
+
+    @Override
+    public Facts predictFacts(PendingStep step) {
+        return createCheck(step)
+                .map(check -> step.predicted().with(check.predictAvailabilityAfterStep()))
+                .orElse(step.predicted());
+    }
+
+    /** Returns the check for a step, or empty if no step of the runbook can affect the control plane. */
+    private static Optional<ControlPlaneAvailabilityCheck> createCheck(PendingStep step) {
+        return step.predicted().find(ClusterFacts.class).map(cluster -> {
+            var before = step.predicted()
+                    .find(ControlPlaneAvailability.class)
+                    .orElseGet(() -> ControlPlaneAvailability.fromClusterFacts(ClusterFacts.from(step.gathered())));
+            return new ControlPlaneAvailabilityCheck(before.withFacts(cluster), step.states(), step.actionsByHost());
+        });
+    }
+}

@@ -1,0 +1,188 @@
+package dev.runbook.etcd.cluster.client;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.shell.ControlPlaneScript;
+import dev.runbook.etcd.core.client.KeyEntry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Queries a temporary member by running etcdctl on its host. A tunnel cannot be used, because the member has no network
+ * and only the owner of its directory can reach its socket. Supports the queries that verify a restore.
+ */
+record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig access) implements EtcdMemberClient {
+    private static final JsonMapper JSON = new JsonMapper();
+
+    /** Longer than the limit in {@code rb_query_temporary_member}, so that the host reports a timeout first. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    /** The names of the values of AlarmType (etcd: api/etcdserverpb/rpc.proto). */
+    private static final List<String> ALARMS = List.of("NONE", "NOSPACE", "CORRUPT");
+
+    @Override
+    public MemberStatusReport readStatus() throws MemberUnreachableException {
+        return query(List.of("endpoint", "status"), output -> {
+            var status = output.required(0).required("Status");
+            var header = status.required("header");
+            return new MemberStatusReport(
+                    formatId(header.required("member_id")),
+                    formatId(header.required("cluster_id")),
+                    status.optional("leader").map(TemporaryMemberClient::formatId),
+                    status.required("version").asString(),
+                    header.required("revision").asLong(),
+                    status.path("raftTerm").asLong(0),
+                    status.path("raftAppliedIndex").asLong(0),
+                    status.path("dbSize").asLong(0),
+                    status.path("dbSizeInUse").asLong(0),
+                    status.path("isLearner").asBoolean(false));
+        });
+    }
+
+    @Override
+    public List<MemberListEntry> listMembers() throws MemberUnreachableException {
+        return query(
+                List.of("member", "list"),
+                output -> output.required("members")
+                        .valueStream()
+                        .map(member -> new MemberListEntry(
+                                formatId(member.required("ID")),
+                                member.path("name").asString(""),
+                                toStrings(member.path("peerURLs")),
+                                toStrings(member.path("clientURLs")),
+                                member.path("isLearner").asBoolean(false)))
+                        .toList());
+    }
+
+    @Override
+    public HashKvResult computeHashAt(long revision) throws MemberUnreachableException {
+        return query(List.of("endpoint", "hashkv", "--rev=" + revision), output -> {
+            var result = output.required(0).required("HashKV");
+            long hashed = revision > 0
+                    ? revision
+                    : result.required("header").required("revision").asLong();
+            return new HashKvResult(
+                    result.path("hash").asLong(0),
+                    result.path("compact_revision").asLong(0),
+                    result.path("hash_revision").asLong(hashed));
+        });
+    }
+
+    @Override
+    public List<String> listAlarms() throws MemberUnreachableException {
+        return query(
+                List.of("alarm", "list"),
+                output -> output.path("alarms")
+                        .valueStream()
+                        .map(alarm -> formatAlarm(alarm.required("alarm").asInt()) + " "
+                                + formatId(alarm.required("memberID")))
+                        .toList());
+    }
+
+    @Override
+    public long countKeys(long revision) throws MemberUnreachableException {
+        return query(
+                List.of("get", "--consistency=s", "--rev=" + revision, "--from-key", "--keys-only", "--limit=1", ""),
+                output -> output.path("count").asLong(0));
+    }
+
+    @Override
+    public Optional<byte[]> readValue(String key) throws MemberUnreachableException {
+        return query(
+                List.of("get", "--consistency=s", "--", key),
+                output -> output.path("kvs")
+                        .optional(0)
+                        .map(entry ->
+                                Base64.getDecoder().decode(entry.path("value").asString(""))));
+    }
+
+    @Override
+    public void probeWrite() throws MemberUnreachableException {
+        throw createUnsupportedException("test a write");
+    }
+
+    @Override
+    public List<String> listKeys(String prefix, int limit) throws MemberUnreachableException {
+        throw createUnsupportedException("list the keys");
+    }
+
+    @Override
+    public List<String> listApiServers() throws MemberUnreachableException {
+        throw createUnsupportedException("list the API servers");
+    }
+
+    @Override
+    public long visitKeys(long revision, String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachableException {
+        throw createUnsupportedException("list the keys");
+    }
+
+    @Override
+    public void visitValues(String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachableException {
+        throw createUnsupportedException("read the values");
+    }
+
+    @Override
+    public SortedMap<String, Long> countObjects(long revision) throws MemberUnreachableException {
+        throw createUnsupportedException("count the objects");
+    }
+
+    @Override
+    public String fetchMetrics() throws MemberUnreachableException {
+        throw createUnsupportedException("read the metrics");
+    }
+
+    @Override
+    public void close() {
+        // Each query is a process of its own, so nothing stays open.
+    }
+
+    private <T> T query(List<String> arguments, Function<JsonNode, T> parser) throws MemberUnreachableException {
+        var call = new ArrayList<>(List.of(
+                "rb_query_temporary_member",
+                access.host(),
+                "--endpoints=" + access.url(),
+                "--dial-timeout=10s",
+                "--command-timeout=60s",
+                "--write-out=json"));
+        call.addAll(arguments);
+        try {
+            var result = node.pollWithShellCall(ControlPlaneScript.toCall(call), TIMEOUT);
+            if (result.status() != 0) {
+                throw new MemberUnreachableException(access.url() + ": " + result.describeFailure());
+            }
+            return parser.apply(JSON.readTree(result.decodeOutput()));
+        } catch (NodeUnreachableException e) {
+            throw new MemberUnreachableException(access.url() + ": " + e.getMessage());
+        } catch (JacksonException | IllegalArgumentException e) {
+            // The exception is not quoted, because its message may contain a value from etcd.
+            throw new MemberUnreachableException(
+                    access.url() + ": cannot parse the output of etcdctl " + arguments.getFirst());
+        }
+    }
+
+    private MemberUnreachableException createUnsupportedException(String operation) {
+        return new MemberUnreachableException(access.url() + ": cannot " + operation + " of a temporary member");
+    }
+
+    private static String formatId(JsonNode id) {
+        return id.asBigInteger().toString(16);
+    }
+
+    private static String formatAlarm(int type) {
+        return type >= 0 && type < ALARMS.size() ? ALARMS.get(type) : "UNKNOWN";
+    }
+
+    private static List<String> toStrings(JsonNode array) {
+        return array.valueStream().map(JsonNode::asString).toList();
+    }
+}

@@ -1,0 +1,190 @@
+package dev.runbook.etcd.cluster.facts;
+
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.facts.LoginFacts;
+import dev.runbook.api.facts.PathFacts;
+import dev.runbook.api.facts.PluginFacts;
+import dev.runbook.api.facts.SystemdUnitFacts;
+import dev.runbook.api.model.PredictedHostState;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The facts about all hosts in a play, in inventory order.
+ *
+ * @param groups the host names by inventory group
+ * @param unreachable the hosts that are declared to be down and therefore have no facts
+ */
+public record ClusterFacts(
+        SequencedMap<String, HostFacts> hosts,
+        Map<String, List<String>> groups,
+        Set<String> unreachable,
+        OnDemandFacts forSteps)
+        implements PluginFacts {
+
+    public ClusterFacts(SequencedMap<String, HostFacts> hosts, Map<String, List<String>> groups) {
+        this(hosts, groups, Set.of(), OnDemandFacts.NONE);
+    }
+
+    public ClusterFacts {
+        hosts = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(hosts));
+        groups = Map.copyOf(groups);
+
+        unreachable = Collections.unmodifiableSet(new LinkedHashSet<>(unreachable));
+    }
+
+    /** Returns the cluster facts of a run. If no step required them, the hosts have only their login facts. */
+    public static ClusterFacts from(Facts facts) {
+        var gathered = facts.find(ClusterFacts.class).orElseGet(() -> {
+            var hosts = new LinkedHashMap<String, HostFacts>();
+            facts.hosts()
+                    .forEach((name, login) -> hosts.put(
+                            name, HostFacts.fromLoginUserAndClockSkew(name, login.identity(), login.clockSkew())));
+            return new ClusterFacts(hosts, facts.groups());
+        });
+        return new ClusterFacts(
+                gathered.hosts,
+                facts.groups(),
+                facts.unreachable(),
+                gathered.forSteps.withPaths(facts.paths()).withUnits(facts.units()));
+    }
+
+    /** Returns the general facts, which include these cluster facts unless they add nothing. */
+    public Facts toFacts() {
+        var logins = new LinkedHashMap<String, LoginFacts>();
+        hosts.forEach((name, host) -> logins.put(name, new LoginFacts(name, host.identity(), host.clockSkew())));
+        var general = new Facts(logins, groups, unreachable, forSteps.paths(), forSteps.units(), List.of(), List.of());
+        return from(general).equals(this) ? general : general.with(this);
+    }
+
+    @Override
+    public PredictedHostState addToInitialState(String host, PredictedHostState state) {
+        return InitialHostStateFactory.addHostFacts(state, of(host));
+    }
+
+    @Override
+    public List<PathFacts> listKnownPaths(String host) {
+        return of(host).paths().orElse(List.of());
+    }
+
+    @Override
+    public Map<String, SystemdUnitFacts> listKnownUnits(String host) {
+        return of(host).units();
+    }
+
+    @Override
+    public Optional<String> describeRiskOfSkippingHost() {
+        return Optional.of("its member may still serve the old data");
+    }
+
+    /** Returns a copy of the cluster facts in which the given hosts are marked as unreachable. */
+    public ClusterFacts withUnreachableHosts(Set<String> down) {
+        var others = new LinkedHashMap<>(hosts);
+        others.keySet().removeAll(down);
+        return new ClusterFacts(others, groups, down, OnDemandFacts.NONE);
+    }
+
+    public ClusterFacts withHost(HostFacts host) {
+        var all = new LinkedHashMap<>(hosts);
+        all.put(host.host(), host);
+        return new ClusterFacts(all, groups, unreachable, forSteps);
+    }
+
+    public ClusterFacts withOnDemandFacts(OnDemandFacts other) {
+        return new ClusterFacts(hosts, groups, unreachable, other);
+    }
+
+    public List<String> findUnreachableInGroup(String group) {
+        return groups.getOrDefault(group, List.of()).stream()
+                .filter(unreachable::contains)
+                .toList();
+    }
+
+    public HostFacts of(String host) {
+        return Optional.ofNullable(hosts.get(host))
+                .orElseThrow(() ->
+                        new IllegalArgumentException("host " + host + " is not used by any step of this runbook"));
+    }
+
+    /** Returns the facts about a directory that a step refers to, if the directory exists. */
+    public Optional<DirectoryFacts> findDirectory(String host, String path) {
+        return forSteps.directories().stream()
+                .filter(directory -> directory.reference().equals(host + ":" + path))
+                .findFirst();
+    }
+
+    /** Returns the etcd members that are configured on the inventory hosts, in inventory order. */
+    public List<MemberFacts> members() {
+        return hosts.values().stream().flatMap(facts -> facts.member().stream()).toList();
+    }
+
+    public long largestDatabaseBytes() {
+        return members().stream()
+                .mapToLong(member -> member.data().databaseBytes())
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the started etcd members that are in the member list but not on any of the play's hosts. */
+    public List<MemberStatusResult.ClusterMember> findMembersOnOtherHosts() {
+        return findPeersWithoutKnownHost().filter(peer -> !peer.isUnstarted()).toList();
+    }
+
+    /** Returns the etcd members that were added but never started, and that are not on any of the play's hosts. */
+    public List<MemberStatusResult.ClusterMember> findUnstartedMembers() {
+        return findPeersWithoutKnownHost()
+                .filter(MemberStatusResult.ClusterMember::isUnstarted)
+                .toList();
+    }
+
+    private Stream<MemberStatusResult.ClusterMember> findPeersWithoutKnownHost() {
+        return memberStatuses()
+                .map(MemberStatusResult.ReachableMemberStatus::members)
+                .flatMap(listed -> listed.stream()
+                        .filter(peer -> members().stream()
+                                .noneMatch(member -> member.findInMemberList(listed)
+                                        .filter(peer::equals)
+                                        .isPresent())))
+                .distinct();
+    }
+
+    /** Returns the clusters that the reachable members belong to. There is almost always exactly one. */
+    public List<ObservedEtcdCluster> groupByCluster() {
+        return ObservedEtcdCluster.of(this);
+    }
+
+    public Stream<MemberStatusResult.ReachableMemberStatus> memberStatuses() {
+        return hosts.values().stream().flatMap(host -> host.memberStatus().stream());
+    }
+
+    /** Returns the highest revision of any member, or empty if no member is reachable. */
+    public OptionalLong highestRevision() {
+        return memberStatuses()
+                .mapToLong(MemberStatusResult.ReachableMemberStatus::revision)
+                .max();
+    }
+
+    /** Returns the hosts of an inventory group, or an empty list if the group does not exist. */
+    public List<String> hostsInGroup(String group) {
+        return groups.getOrDefault(group, List.of());
+    }
+
+    public boolean hasAlarms() {
+        return memberStatuses().anyMatch(status -> !status.alarms().isEmpty());
+    }
+
+    @Override
+    public List<String> listCriticalUnits(String host) {
+        return Stream.of(ControlPlaneService.values())
+                .flatMap(service -> service.streamRequiredUnits(of(host)))
+                .toList();
+    }
+}

@@ -1,0 +1,86 @@
+package dev.runbook.etcd.cluster.facts;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** A service that must keep running on enough hosts for the control plane to be available. */
+public enum ControlPlaneService {
+    ETCD("etcd", "the etcd member"),
+    API_SERVER("kube-apiserver", "the API server");
+
+    private static final String DOCKER = "docker.service";
+    private static final Set<String> CRI_RUNTIMES = Set.of("containerd.service", "crio.service");
+
+    private final String component;
+    private final String description;
+
+    ControlPlaneService(String component, String description) {
+        this.component = component;
+        this.description = description;
+    }
+
+    /** Returns the name of the service's static pod and container. */
+    public String component() {
+        return component;
+    }
+
+    /** Returns the name of the service as used in messages, such as "the API server". */
+    public String description() {
+        return description;
+    }
+
+    /** Returns the systemd unit that runs the service on the host. Empty for a static pod. */
+    public Optional<String> findUnit(HostFacts host) {
+        return switch (this) {
+            case ETCD ->
+                host.member()
+                        .flatMap(member -> member.source() instanceof MemberConfigSource.SystemdUnitSource unit
+                                ? Optional.of(unit.unit())
+                                : Optional.empty());
+            case API_SERVER ->
+                ApiServerFacts.of(host)
+                        .map(ApiServerFacts::starter)
+                        // Facts with the effective flags name the component, whether a pod or a unit starts it.
+                        .map(starter -> starter.equals(component)
+                                        && host.manifest(component).isEmpty()
+                                ? component + ".service"
+                                : starter)
+                        .filter(host.units()::containsKey);
+        };
+    }
+
+    /** Returns the path of the service's static pod manifest on the host. Empty for a systemd unit. */
+    public Optional<String> findManifestPath(HostFacts host) {
+        if (findUnit(host).isPresent()) {
+            return Optional.empty();
+        }
+        return host.manifest(component).map(file -> file.path());
+    }
+
+    public boolean isConfiguredOn(HostFacts host) {
+        return findUnit(host).isPresent() || findManifestPath(host).isPresent();
+    }
+
+    /** Returns the systemd units on the host that interrupt this service when they stop. */
+    public Stream<String> streamRequiredUnits(HostFacts host) {
+        var runtimes = Stream.concat(CRI_RUNTIMES.stream().sorted(), Stream.of(DOCKER))
+                .filter(runtime -> isConfiguredOn(host) && mayRunInContainerRuntime(runtime, host));
+        return Stream.concat(findUnit(host).stream(), runtimes);
+    }
+
+    /**
+     * Returns whether the systemd unit is a container runtime in which this service may be running. Plans assume that
+     * stopping a runtime also stops its containers, because the runtime settings that control this behavior are not
+     * read from the host.
+     */
+    public boolean mayRunInContainerRuntime(String runtimeUnit, HostFacts host) {
+        var tools = host.tools();
+        if (findUnit(host).isPresent()) {
+            return runtimeUnit.equals(DOCKER) && tools.containsKey("docker");
+        }
+        boolean kubeletUsesDocker =
+                tools.containsKey("cri-dockerd") || (tools.containsKey("docker") && !tools.containsKey("crictl"));
+        return CRI_RUNTIMES.contains(runtimeUnit) || (runtimeUnit.equals(DOCKER) && kubeletUsesDocker);
+    }
+}

@@ -1,0 +1,190 @@
+package dev.runbook.etcd.cluster.facts;
+
+import dev.runbook.api.facts.PathFacts;
+import dev.runbook.api.facts.SystemdUnitFacts;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.runtime.facts.FileFacts;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The facts about one host.
+ *
+ * @param clockSkew the host's clock minus the controller's clock, accurate to one round trip
+ * @param tools the available binaries by name, or by path for an etcd binary that is not on the PATH
+ * @param manifests the kubelet's static pod directory, if any
+ * @param units the existing systemd units, by name including {@code .service}
+ * @param containers the containers running in the kubelet's runtime, or an empty list if there is no runtime
+ * @param member the etcd member configured on this host, if any
+ * @param problems the facts that could not be read, with the reasons
+ * @param start the prerequisites for restarting the host's components, or empty if they were not checked
+ * @param surviving the member data found on the host, or empty if it was not read because a member has a leader
+ * @param encryption the API server's encryption configuration, if it encrypts objects at rest
+ * @param paths the paths that a plan may change and that are symbolic links or cannot be modified. Empty if they were
+ *     not checked.
+ * @param apiServer the host's API server with its effective flags, see {@link ApiServerFacts#of}
+ */
+public record HostFacts(
+        String host,
+        HostQueryResult.NodeIdentity identity,
+        Duration clockSkew,
+        Map<String, HostQueryResult.ToolInfo> tools,
+        Optional<ManifestDirectory> manifests,
+        Map<String, SystemdUnitFacts> units,
+        List<HostQueryResult.ContainerInfo> containers,
+        Optional<MemberFacts> member,
+        List<CertificateFacts> certificates,
+        List<Problem> problems,
+        Optional<List<StartupPrerequisite>> start,
+        Optional<List<MemberDataOnDisk>> surviving,
+        Optional<EncryptionConfigFile> encryption,
+        Optional<List<PathFacts>> paths,
+        Optional<ApiServerFacts> apiServer) {
+
+    public HostFacts {
+        tools = Map.copyOf(tools);
+        units = Map.copyOf(units);
+        containers = List.copyOf(containers);
+        certificates = List.copyOf(certificates);
+        problems = List.copyOf(problems);
+        start = start.map(List::copyOf);
+        surviving = surviving.map(List::copyOf);
+        paths = paths.map(List::copyOf);
+    }
+
+    /** Creates minimal host facts that contain only the login user's identity and the host's clock skew. */
+    public static HostFacts fromLoginUserAndClockSkew(
+            String host, HostQueryResult.NodeIdentity identity, Duration clockSkew) {
+        return createMinimal(host, identity, clockSkew, Optional.empty());
+    }
+
+    /** Creates the facts of a host that was checked for a control plane and has none. */
+    public static HostFacts outsideControlPlane(
+            String host, HostQueryResult.NodeIdentity identity, Duration clockSkew) {
+        return createMinimal(host, identity, clockSkew, Optional.of(List.of()));
+    }
+
+    private static HostFacts createMinimal(
+            String host, HostQueryResult.NodeIdentity identity, Duration clockSkew, Optional<List<PathFacts>> paths) {
+        return new HostFacts(
+                host,
+                identity,
+                clockSkew,
+                Map.of(),
+                Optional.empty(),
+                Map.of(),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                paths,
+                Optional.empty());
+    }
+
+    /** Returns whether these facts were created by {@link #outsideControlPlane}. */
+    public boolean hasNoControlPlane() {
+        return equals(outsideControlPlane(host, identity, clockSkew));
+    }
+
+    /** Returns whether these host facts contain only the login user's identity and the host's clock skew. */
+    public boolean hasOnlyLoginUserAndClockSkew() {
+        return equals(fromLoginUserAndClockSkew(host, identity, clockSkew));
+    }
+
+    public HostFacts withMemberDataOnDisk(List<MemberDataOnDisk> found) {
+        return new HostFacts(
+                host,
+                identity,
+                clockSkew,
+                tools,
+                manifests,
+                units,
+                containers,
+                member,
+                certificates,
+                problems,
+                start,
+                Optional.of(found),
+                encryption,
+                paths,
+                apiServer);
+    }
+
+    public HostFacts withProblems(List<Problem> others) {
+        return new HostFacts(
+                host,
+                identity,
+                clockSkew,
+                tools,
+                manifests,
+                units,
+                containers,
+                member,
+                certificates,
+                others,
+                start,
+                surviving,
+                encryption,
+                paths,
+                apiServer);
+    }
+
+    /** Returns the host path with symbolic links resolved, or the given path if no link was recorded for it. */
+    public String resolvePath(String path) {
+        return paths.stream()
+                .flatMap(List::stream)
+                .filter(found -> found.path().equals(path))
+                .map(PathFacts::resolvedPath)
+                .findFirst()
+                .orElse(path);
+    }
+
+    public Optional<MemberStatusResult.ReachableMemberStatus> memberStatus() {
+        return member.map(MemberFacts::live)
+                .filter(MemberStatusResult.ReachableMemberStatus.class::isInstance)
+                .map(MemberStatusResult.ReachableMemberStatus.class::cast);
+    }
+
+    /** Returns whether a member is configured on the host and does not respond. */
+    public boolean hasUnresponsiveMember() {
+        return member.isPresent() && memberStatus().isEmpty();
+    }
+
+    public boolean isLeader() {
+        return memberStatus()
+                .filter(status -> status.leaderId().equals(Optional.of(status.memberId())))
+                .isPresent();
+    }
+
+    public boolean runsContainer(String name) {
+        return containers.stream().anyMatch(container -> container.name().equals(name));
+    }
+
+    public boolean isUnitActive(String unit) {
+        var facts = units.get(unit);
+        return facts != null && facts.isActive();
+    }
+
+    /** Returns whether the member's container or unit is running, regardless of whether the member responds. */
+    public boolean isMemberRunning(MemberFacts found) {
+        return switch (found.source()) {
+            case MemberConfigSource.StaticPodSource _ -> runsContainer("etcd");
+            case MemberConfigSource.SystemdUnitSource unit -> isUnitActive(unit.unit());
+        };
+    }
+
+    public Optional<FileFacts> manifest(String name) {
+        return manifests.flatMap(directory -> directory.manifest(name));
+    }
+
+    /** Returns the status of the host's member if the member responds and has a leader. */
+    public Optional<MemberStatusResult.ReachableMemberStatus> findMemberStatusIfLeaderKnown() {
+        return memberStatus().filter(status -> status.leaderId().isPresent());
+    }
+}

@@ -1,0 +1,61 @@
+package dev.runbook.etcd.cluster.facts;
+
+import dev.runbook.api.facts.InspectedPath;
+import dev.runbook.api.facts.InspectedUnit;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Facts that are gathered only if a step needs them.
+ *
+ * @param directories the existing directories that steps refer to
+ * @param certificates all certificates that the control planes use
+ * @param paths the paths that steps write or remove, and their parent directories
+ * @param units the systemd units that steps name
+ */
+public record OnDemandFacts(
+        List<DirectoryFacts> directories,
+        List<CertificateFile> certificates,
+        VersionFacts versions,
+        List<InspectedPath> paths,
+        List<InspectedUnit> units) {
+    public static final OnDemandFacts NONE =
+            new OnDemandFacts(List.of(), List.of(), VersionFacts.NONE, List.of(), List.of());
+
+    public OnDemandFacts {
+        directories = List.copyOf(directories);
+        certificates = List.copyOf(certificates);
+        paths = List.copyOf(paths);
+        units = List.copyOf(units);
+    }
+
+    public OnDemandFacts withDirectories(List<DirectoryFacts> other) {
+        return new OnDemandFacts(other, certificates, versions, paths, units);
+    }
+
+    public OnDemandFacts withCertificates(List<CertificateFile> other) {
+        return new OnDemandFacts(directories, other, versions, paths, units);
+    }
+
+    public OnDemandFacts withVersions(VersionFacts other) {
+        return new OnDemandFacts(directories, certificates, other, paths, units);
+    }
+
+    public OnDemandFacts withPaths(List<InspectedPath> other) {
+        return new OnDemandFacts(directories, certificates, versions, other, units);
+    }
+
+    public OnDemandFacts withUnits(List<InspectedUnit> other) {
+        return new OnDemandFacts(directories, certificates, versions, paths, other);
+    }
+
+    /**
+     * Returns whether the run renews expired control plane certificates. If so, members that are unreachable now may
+     * become reachable after the renewal.
+     */
+    public boolean shouldRenewExpiredCertificates(Instant now) {
+        return certificates.stream()
+                .anyMatch(file -> file.role() == CertificateFile.CertificateRole.CONTROL_PLANE
+                        && file.isExpiredAndWillBeRenewed(now));
+    }
+}

@@ -1,0 +1,81 @@
+package dev.runbook.etcd.cluster.health;
+
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** The recent health samples of a cluster. */
+public final class HealthHistory {
+    public static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
+
+    /** The maximum number of intervals that are kept for graphs. */
+    private static final int MAX_INTERVALS = 1800;
+
+    private record Interval(Instant start, List<MemberHealth> members) {}
+
+    private final long windowIntervals;
+    private final Clock clock;
+    private final Deque<HealthSample> window = new ArrayDeque<>();
+    private final Deque<Interval> intervals = new ArrayDeque<>();
+    private Instant lastSampled;
+
+    /** Creates an empty history. The result of {@link #measure} covers the given number of intervals between samples. */
+    public HealthHistory(long windowIntervals, Clock clock) {
+        this.windowIntervals = windowIntervals;
+        this.clock = clock;
+        this.lastSampled = clock.instant();
+    }
+
+    /**
+     * Takes one sample, and then one more after each of the given number of intervals.
+     *
+     * @param cancelled ends the measurement early when it reaches zero
+     * @return the health of each member during the window
+     */
+    public List<MemberHealth> measure(NodeSet nodes, ClusterFacts facts, long count, CountDownLatch cancelled) {
+        long next = System.nanoTime();
+        try {
+            for (long taken = 0; taken <= count; taken++) {
+                addSample(nodes, facts);
+                next += SAMPLE_INTERVAL.toNanos();
+                if (taken < count && cancelled.await(next - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    break;
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return window.getLast().computeHealthSince(window.getFirst());
+    }
+
+    private void addSample(NodeSet nodes, ClusterFacts facts) {
+        var sample = HealthSample.collect(nodes, facts, clock);
+        if (!window.isEmpty()) {
+            intervals.add(new Interval(lastSampled, sample.computeHealthSince(window.getLast())));
+        }
+        window.add(sample);
+        lastSampled = clock.instant();
+        if (window.size() > windowIntervals + 1) {
+            window.removeFirst();
+        }
+        if (intervals.size() > MAX_INTERVALS) {
+            intervals.removeFirst();
+        }
+    }
+
+    /** Returns the health of each member in each interval since {@link #start}, oldest first. */
+    public List<List<MemberHealth>> intervals() {
+        return intervals.stream().map(Interval::members).toList();
+    }
+
+    public Instant start() {
+        return intervals.isEmpty() ? lastSampled : intervals.getFirst().start();
+    }
+}

@@ -1,0 +1,233 @@
+package dev.runbook.etcd.cluster.kubeadm;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.engine.runtime.plan.HostPlan;
+import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.PlannedStep;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
+import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.cluster.action.ReplaceKubeadmConfigAction;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
+import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.cluster.planning.ApiServerAddress;
+import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import dev.runbook.etcd.core.config.MemberConfigException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Appends a step to a plan that records the run's changes in kubeadm's ClusterConfiguration. kubeadm generates
+ * manifests and certificates from that configuration, so its next upgrade or join would otherwise undo the changes.
+ *
+ * <p>The step is derived from the plan, so custom runbooks get it too. It comes last because only then are the changes
+ * verified and the cluster writable. The ConfigMap is read only if the plan changes a setting. A change that cannot be
+ * recorded becomes a warning, which is repeated at the end of the run.
+ */
+public final class KubeadmConfigUpdate {
+    private static final String STEP_TYPE = "update-kubeadm-config";
+    private static final String CONFIG_MAP = "kube-system/kubeadm-config";
+    private static final String EDIT = "`kubectl -n kube-system edit configmap kubeadm-config`";
+    private static final Duration READ_DEADLINE = Duration.ofSeconds(30);
+
+    private final Plan plan;
+    private final NodeSet nodes;
+    private final List<PlannedStep> steps;
+    private final List<Problem> warnings;
+
+    private KubeadmConfigUpdate(Plan plan, NodeSet nodes) {
+        this.plan = plan;
+        this.nodes = nodes;
+        this.steps = new ArrayList<>(plan.steps());
+        this.warnings = new ArrayList<>(plan.warnings());
+    }
+
+    /**
+     * Returns the plan with an added step that updates the kubeadm-config ConfigMap, or with warnings about changes
+     * that cannot be recorded. The plan is unchanged if kubeadm does not manage the cluster.
+     *
+     * @param sans the names that the run adds to the API servers' certificates
+     */
+    public static Plan addUpdateStepToPlan(Plan plan, List<String> sans, NodeSet nodes) {
+        var update = new KubeadmConfigUpdate(plan, nodes);
+        update.planConfigMapUpdate(sans);
+        return new Plan(plan.run(), plan.runbook(), update.steps, plan.facts(), update.warnings);
+    }
+
+    /** Returns a host that reports a change to the kubeadm-config ConfigMap since planning, if there is one. */
+    public static Optional<String> findHostThatDetectsConfigMapDrift(Plan plan, NodeSet nodes) {
+        for (var step : plan.steps()) {
+            for (var host : step.hosts().keySet()) {
+                for (var action : step.actionsOn(host)) {
+                    if (action instanceof ReplaceKubeadmConfigAction replace
+                            && runQuery(nodes, host, new ControlPlaneQuery.KubeadmConfigQuery(replace.server()))
+                                    instanceof HostQueryResult.TextResult(var text)
+                            && !text.equals(replace.before())) {
+                        return Optional.of(host);
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void planConfigMapUpdate(List<String> sans) {
+        ManifestChanges changes;
+        try {
+            changes = new ManifestChanges(plan);
+        } catch (MemberConfigException e) {
+            if (!findKubeadmHosts().isEmpty()) {
+                warnAboutSettingsMissingFromConfigMap(
+                        List.of("changes to the manifests"), "cannot parse a manifest: " + e.getMessage());
+            }
+            return;
+        }
+        var settings = new ArrayList<>(changes.sharedSettings());
+        if (!sans.isEmpty()) {
+            settings.add(new KubeadmSetting.ApiServerSans(sans));
+        }
+        boolean restores = streamPlannedActions().anyMatch(EtcdDataAction.RestoreSnapshot.class::isInstance);
+        // If a restore also reverts the container images, the kubeadm-config ConfigMap needs no update, because the
+        // snapshot already contains the matching version.
+        if ((settings.isEmpty() && changes.hostSpecificSettings().isEmpty()) || (restores && changes.changesImage())) {
+            return;
+        }
+        var hosts = findKubeadmHosts();
+        if (hosts.isEmpty()) {
+            return;
+        }
+        warnAboutSettingsThatNeedPatches(changes.hostSpecificSettings());
+        if (restores) {
+            warnAboutSettingsMissingFromConfigMap(
+                    describeSettings(settings), "the restore replaces the ConfigMap with the version in the snapshot");
+        } else if (!settings.isEmpty()) {
+            recordSettingsInConfigMap(settings, hosts);
+        }
+    }
+
+    private List<HostFacts> findKubeadmHosts() {
+        return ClusterFacts.from(plan.facts()).hosts().values().stream()
+                .filter(host -> host.manifest(ControlPlaneComponent.API_SERVER).isPresent())
+                .filter(host -> !(runQuery(nodes, host.host(), new HostQuery.FileStatQuery(KubeadmFiles.ADMIN))
+                        instanceof HostQueryResult.NotFoundResult))
+                .toList();
+    }
+
+    /**
+     * Plans the update of the kubeadm-config ConfigMap on the first host that can read it and still runs an API server
+     * after the run.
+     */
+    private void recordSettingsInConfigMap(List<KubeadmSetting> settings, List<HostFacts> hosts) {
+        var reason = "no API server will be running at the end of the run";
+        for (var host : hosts) {
+            var address = ApiServerAddress.of(host);
+            if (address.isEmpty()
+                    || ManifestChanges.findFinalManifestText(
+                                    host, plan.predictFinalState(host.host()), ControlPlaneComponent.API_SERVER)
+                            .isEmpty()) {
+                continue;
+            }
+            var server = address.get().url();
+            var response = runQuery(nodes, host.host(), new ControlPlaneQuery.KubeadmConfigQuery(server));
+            if (response instanceof HostQueryResult.QueryFailure(var detail)) {
+                reason = "cannot read the kubeadm-config ConfigMap on " + host.host() + ": " + detail;
+                continue;
+            }
+            if (response instanceof HostQueryResult.TextResult(var text)) {
+                addConfigMapUpdateStep(host.host(), server, text, settings);
+            }
+            return;
+        }
+        warnAboutSettingsMissingFromConfigMap(describeSettings(settings), reason);
+    }
+
+    private void addConfigMapUpdateStep(String host, String server, String before, List<KubeadmSetting> settings) {
+        ClusterConfigurationEditor configuration;
+        try {
+            configuration = ClusterConfigurationEditor.parse(before);
+        } catch (MemberConfigException e) {
+            warnAboutSettingsMissingFromConfigMap(describeSettings(settings), String.valueOf(e.getMessage()));
+            return;
+        }
+        var unsupported = new ArrayList<String>();
+        for (var setting : settings) {
+            if (!configuration.recordSetting(setting)) {
+                unsupported.add(setting.describe());
+            } else if (setting instanceof KubeadmSetting.EtcdImage(var image) && configuration.pinsEtcdImage()) {
+                warnings.add(NewControlPlaneFacts.createFollowUpWarning(
+                        CONFIG_MAP + " pins etcd to " + image + ", and `kubeadm upgrade` will keep this image",
+                        "to let kubeadm choose the etcd version again, remove etcd.local.imageTag with " + EDIT));
+            }
+        }
+        warnAboutSettingsThatNeedPatches(unsupported);
+        if (!configuration.isChanged()) {
+            return;
+        }
+        var after = configuration.toText();
+        var hostPlan = new HostPlan(
+                List.of(new ReplaceKubeadmConfigAction(server, before, after)),
+                List.of(),
+                List.of(new StepPlan.FileDiff(CONFIG_MAP + "/ClusterConfiguration.yaml", before, after)));
+        // If etcd had an alarm before the run, a failure of this step does not trigger a rollback, because the old
+        // settings would raise the alarm again.
+        boolean rollsBack = !ClusterFacts.from(plan.facts()).hasAlarms();
+        steps.add(new PlannedStep(
+                steps.size(),
+                "Record the changes in kubeadm-config",
+                STEP_TYPE,
+                Set.of(),
+                new LinkedHashMap<>(Map.of(host, hostPlan)),
+                false,
+                rollsBack));
+    }
+
+    private void warnAboutSettingsMissingFromConfigMap(List<String> settings, String reason) {
+        if (!settings.isEmpty()) {
+            warnings.add(NewControlPlaneFacts.createFollowUpWarning(
+                    "these changes will not be recorded in " + CONFIG_MAP + ": " + String.join(", ", settings) + " ("
+                            + reason + ")",
+                    "after the run, add the changes to the ConfigMap with " + EDIT
+                            + "; otherwise `kubeadm upgrade` will undo them"));
+        }
+    }
+
+    private void warnAboutSettingsThatNeedPatches(List<String> settings) {
+        if (!settings.isEmpty()) {
+            warnings.add(NewControlPlaneFacts.createFollowUpWarning(
+                    CONFIG_MAP + " cannot record these settings, because they are specific to one host or image: "
+                            + String.join(", ", settings),
+                    "`kubeadm upgrade` will undo these settings unless you pass them with --patches"));
+        }
+    }
+
+    private Stream<Action> streamPlannedActions() {
+        return plan.steps().stream()
+                .flatMap(step -> step.hosts().values().stream())
+                .flatMap(host -> host.actions().stream());
+    }
+
+    private static List<String> describeSettings(List<KubeadmSetting> settings) {
+        return settings.stream().map(KubeadmSetting::describe).toList();
+    }
+
+    private static HostQueryResult runQuery(NodeSet nodes, String host, HostQuery query) {
+        try {
+            return nodes.node(host).query(List.of(query), READ_DEADLINE).getFirst();
+        } catch (NodeUnreachableException e) {
+            return new HostQueryResult.QueryFailure(e.formatMessageWithoutHost(host));
+        }
+    }
+}

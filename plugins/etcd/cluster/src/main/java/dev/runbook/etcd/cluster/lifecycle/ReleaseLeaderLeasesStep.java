@@ -1,0 +1,74 @@
+package dev.runbook.etcd.cluster.lifecycle;
+
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
+import dev.runbook.api.step.StepConditions.Precondition;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.api.step.StepPlan.PlannedActions;
+import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import dev.runbook.etcd.cluster.planning.EtcdctlLocator;
+import dev.runbook.etcd.cluster.planning.LeaderLeases;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Deletes the leader Leases of the stopped controller manager and scheduler.
+ *
+ * <p>Both components get a new identity at every start. A candidate ignores the timestamps in a Lease that another
+ * identity holds, and waits until it has seen no renewal for the lease duration of 15 s (client-go:
+ * tools/leaderelection, {@code tryAcquireOrRenew}). If the Lease does not exist, the first candidate creates it at once.
+ */
+public final class ReleaseLeaderLeasesStep extends ControlPlaneStep<ReleaseLeaderLeasesStep.Parameters> {
+    public record Parameters() {}
+
+    public ReleaseLeaderLeasesStep() {
+        super(
+                "release-leader-leases",
+                Parameters.class,
+                "Deletes the leader Leases of kube-controller-manager and kube-scheduler while both are stopped, so"
+                        + " that they do not wait 15 s for the Leases to expire when they start. If etcd rejects the"
+                        + " deletion, the run continues with a warning.",
+                StepExecutionRole.CONTINUES_AFTER_FAILURE);
+    }
+
+    @Override
+    public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
+        return StepConditions.of(StepConditions.StepCategory.CHANGES)
+                .withPreconditions(
+                        Precondition.of(ControlPlaneFlag.API_STOPPED),
+                        Precondition.requireFalse(ControlPlaneFlag.MEMBER_STOPPED));
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
+        var components = LeaderLeases.findComponents(context.cluster());
+        if (components.isEmpty()) {
+            return PlannedActions.noOp("no controller manager or scheduler with leader election was found");
+        }
+        // A leader on another host would keep working next to the new leader until its next renewal fails.
+        if (!context.cluster().unreachable().isEmpty()) {
+            return PlannedActions.noOp(
+                    "the Leases are left to expire, because a leader may still run on an unreachable host");
+        }
+        var members = context.listEtcdMemberHosts();
+        if (members.isEmpty() || !members.getFirst().equals(context.host())) {
+            return PlannedActions.noOp(
+                    members.isEmpty()
+                            ? "no etcd member is configured on this host"
+                            : "runs once, on " + members.getFirst());
+        }
+        var member = context.facts().member().orElseThrow();
+        var keys = components.stream()
+                .map(component -> LeaderLeases.getKey(context.cluster(), component))
+                .toList();
+        return EtcdctlLocator.find(context.facts(), member)
+                .<StepPlan>map(etcdctl -> PlannedActions.of(
+                        List.of(new EtcdDataAction.PutAndDeleteKeys(etcdctl, member.access(), Map.of(), keys))))
+                .orElseGet(() -> PlannedActions.noOp(
+                        "the Leases are left to expire, because etcdctl is not available on this host"));
+    }
+}

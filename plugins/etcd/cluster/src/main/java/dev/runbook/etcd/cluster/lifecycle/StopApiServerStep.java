@@ -1,0 +1,163 @@
+package dev.runbook.etcd.cluster.lifecycle;
+
+import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.Default;
+import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.etcd.cluster.planning.ActionListBuilder;
+import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import dev.runbook.etcd.cluster.planning.ControlPlaneStepConditions;
+import dev.runbook.etcd.cluster.planning.EtcdConfigEditor;
+import dev.runbook.etcd.cluster.planning.EtcdServersFlag;
+import dev.runbook.etcd.cluster.planning.ServiceRestartChecks;
+import dev.runbook.etcd.cluster.planning.StaticPodManifestMover;
+import dev.runbook.etcd.cluster.planning.SystemdUnitManager;
+import dev.runbook.etcd.core.config.MemberConfigException;
+import dev.runbook.etcd.core.config.StaticPodManifest;
+import dev.runbook.etcd.core.identity.PeerUrl;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Stops the Kubernetes components that write to etcd, and keeps them stopped across a reboot. */
+public final class StopApiServerStep extends ControlPlaneStep<StopApiServerStep.Parameters> {
+    public record Parameters(
+            @Doc("Grace period before the container runtime kills the static pods of the API server, controller"
+                    + " manager and scheduler. A short period is safe, because these components are stateless. A"
+                    + " long period does not help, because an API server with open watches never exits on its own."
+                    + " With `keep_kubelet`, this period is used only if the kubelet fails to terminate the pods.")
+            @Default("5s")
+            Duration grace,
+
+            @Doc("Leave the kubelet running, so that it can still restart other pods on the host. Stopping is then"
+                    + " slower, because the kubelet must first notice the removed manifests and then waits for a"
+                    + " grace period of 30 s. By default, the kubelet stays stopped until the start-etcd or"
+                    + " start-apiserver step.")
+            @Default("false")
+            boolean keepKubelet) {}
+
+    public StopApiServerStep() {
+        super(
+                "stop-apiserver",
+                Parameters.class,
+                "Stops kube-apiserver, kube-controller-manager and kube-scheduler, and prevents them from restarting.",
+                StepExecutionRole.DECLARES_OUTAGE,
+                StepExecutionRole.BEGINS_OUTAGE);
+    }
+
+    @Override
+    public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
+        return ControlPlaneStepConditions.forStoppingApiServers();
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
+        var facts = context.facts();
+        var deadline = context.timeoutOrDefault(Duration.ofMinutes(2));
+        var actions = new ActionListBuilder(context.predictedHostState());
+        if (!ControlPlaneComponent.findStaticPods(facts).isEmpty()
+                || !ControlPlaneComponent.findSystemdUnits(facts).isEmpty()) {
+            // Also check that the etcd member will be able to restart, before any service is stopped.
+            ServiceRestartChecks.checkPrerequisites(context, actions);
+            ServiceRestartChecks.awaitApiServerInRollback(context, actions);
+        }
+        facts.manifests()
+                .map(directory ->
+                        new StaticPodManifestMover(context, directory, deadline).withGracePeriod(parameters.grace()))
+                .ifPresent(mover -> stopPods(parameters, context, actions, mover, deadline));
+        for (var component : ControlPlaneComponent.findSystemdUnits(facts)) {
+            var control = new SystemdUnitManager(context, ControlPlaneComponent.unitName(component), deadline);
+            if (!control.isBlockedFromStarting(actions)) {
+                control.stop(actions);
+            }
+        }
+        if (actions.isEmpty()) {
+            return context.reportMissingComponent("no API server is configured on this host");
+        }
+        var edit = new EtcdConfigEditor(context, actions);
+        var warnings = new ArrayList<Problem>();
+        try {
+            removeUnreachableEndpoints(context, edit);
+        } catch (MemberConfigException e) {
+            warnings.add(Problem.onHost(
+                            context.host(),
+                            "etcd-servers-not-updated",
+                            "cannot remove the members on unreachable hosts from --etcd-servers: " + e.getMessage(),
+                            "remove the unreachable members from --etcd-servers manually before their hosts start"
+                                    + " again")
+                    .asWarning());
+        }
+        var diffs = edit.fileDiffs();
+        var notes = diffs.isEmpty()
+                ? List.<String>of()
+                : List.of("members on unreachable hosts are removed from --etcd-servers; "
+                        + SuggestedCommand.of("apply", "rejoin").inBackticks() + " adds them again");
+        return StepPlan.PlannedActions.builder()
+                .actions(actions.toList())
+                .notes(notes)
+                .diffs(diffs)
+                .warnings(warnings)
+                .build();
+    }
+
+    /**
+     * Removes the members of unreachable hosts from the API server's {@code --etcd-servers}. If such a member starts
+     * again, it has the old data, and the API server would send it a share of the requests.
+     */
+    private static void removeUnreachableEndpoints(ControlPlaneContext context, EtcdConfigEditor edit)
+            throws MemberConfigException {
+        var manifest = context.facts().manifest(ControlPlaneComponent.API_SERVER);
+        if (context.cluster().unreachable().isEmpty() || manifest.isEmpty()) {
+            return;
+        }
+        var unreachable = context.cluster().findMembersOnOtherHosts().stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .map(url -> new PeerUrl(url).host())
+                .collect(Collectors.toSet());
+        var current =
+                EtcdServersFlag.parse(StaticPodManifest.parse(manifest.get().text())
+                        .flag("etcd-servers")
+                        .orElse(""));
+        var remaining = current.withoutHosts(unreachable);
+        if (!remaining.equals(current) && !remaining.urls().isEmpty()) {
+            edit.setEtcdServers(remaining.toString());
+        }
+    }
+
+    private static void stopPods(
+            Parameters parameters,
+            ControlPlaneContext context,
+            ActionListBuilder actions,
+            StaticPodManifestMover mover,
+            Duration deadline) {
+        var facts = context.facts();
+        var configured = ControlPlaneComponent.findStaticPods(facts);
+        var pods = configured.stream()
+                .filter(pod -> actions.predictedHostState().exists(mover.activeManifestPath(pod)))
+                .toList();
+        if (!parameters.keepKubelet() && actions.isKubeletRunning() && !pods.isEmpty()) {
+            // During a rollback, wait for every pod that starts again when the kubelet starts. This includes the etcd
+            // pod, even if a later step moves the etcd manifest out of the manifest directory.
+            configured.forEach(pod -> mover.awaitRestart(actions, pod));
+            if (facts.manifest(ControlPlaneComponent.ETCD).isPresent()) {
+                facts.member()
+                        .ifPresent(member -> ServiceRestartChecks.awaitMemberInRollback(context, actions, member));
+                mover.awaitRestart(actions, ControlPlaneComponent.ETCD);
+            }
+            actions.waitForProbeDuringRollback(
+                    new Probe.SystemdUnitActiveProbe(ControlPlaneComponent.KUBELET_UNIT), deadline);
+            actions.add(new SystemdUnitAction.StopUnit(ControlPlaneComponent.KUBELET_UNIT));
+        }
+        pods.forEach(pod -> mover.moveManifestOut(actions, pod));
+        mover.awaitContainerTermination(actions, pods);
+    }
+}

@@ -1,0 +1,168 @@
+package dev.runbook.etcd.cluster.lifecycle;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberConfigSource;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.cluster.planning.ActionListBuilder;
+import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import dev.runbook.etcd.cluster.planning.ControlPlaneStepConditions;
+import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
+import dev.runbook.etcd.cluster.planning.ServiceRestartChecks;
+import dev.runbook.etcd.cluster.planning.StaticPodManifestMover;
+import dev.runbook.etcd.cluster.planning.SystemdUnitManager;
+import dev.runbook.etcd.core.identity.PeerUrl;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Stops an etcd member and keeps it stopped across a reboot. Confirms the stop through bbolt's file lock. */
+public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters> {
+    private static final String EXPECTED_KILL_NOTE =
+            "the etcd member is hung and will probably have to be killed, either after 30 s (the pod grace period) or"
+                    + " after the TimeoutStopSec of the unit (90 s by default)";
+
+    public record Parameters() {}
+
+    public StopEtcdStep() {
+        super(
+                "stop-etcd",
+                Parameters.class,
+                "Stops the etcd member, checks that no process still locks its database, and prevents the member from"
+                        + " restarting. Members stop one at a time, with the leader last, so that leadership is never"
+                        + " transferred to a member that is also stopping.",
+                StepExecutionRole.DECLARES_OUTAGE,
+                StepExecutionRole.STOPS_MEMBERS);
+    }
+
+    @Override
+    public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
+        return ControlPlaneStepConditions.forStepThatStopsMembers();
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
+        var member = context.facts().member();
+        if (member.isEmpty()) {
+            return new StepPlan.PlanningFailure(MemberDiagnostics.explainMissingMember(
+                    context,
+                    "no etcd member is configured on this host: found neither a static pod manifest nor"
+                            + " etcd.service",
+                    "run " + SuggestedCommand.of("runs").inBackticks()
+                            + " to check whether an earlier run moved the etcd manifest out of the manifest directory;"
+                            + " if so, roll back that run. If the host never had a member, remove it from the hosts of"
+                            + " this step"));
+        }
+        if (context.site().host(context.host()).isPresent()
+                && !context.predictedHostState().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)
+                && !context.predictedHostState().exists(KubeadmFiles.MANIFESTS + "/etcd.yaml")) {
+            return StepPlan.PlannedActions.noOp(
+                    "there is no etcd member to stop, because this new host has no etcd manifest yet and its kubelet"
+                            + " is stopped");
+        }
+        var deadline = context.timeoutOrDefault(Duration.ofMinutes(2));
+        var actions = new ActionListBuilder(context.predictedHostState());
+        ServiceRestartChecks.checkPrerequisites(context, actions, List.of(ControlPlaneComponent.ETCD, "kubelet"));
+        switch (member.get().source()) {
+            case MemberConfigSource.StaticPodSource _ -> stopEtcdPod(context, member.get(), actions, deadline);
+            case MemberConfigSource.SystemdUnitSource unit -> {
+                var control = new SystemdUnitManager(context, unit.unit(), deadline);
+                control.installStartConditionDropIn(actions);
+                ServiceRestartChecks.awaitMemberInRollback(context, actions, member.get());
+                createWaitForPreviousMember(context, deadline).ifPresent(actions::add);
+                control.stop(actions);
+            }
+        }
+        actions.addWaitForProbe(new Probe.FileUnlockedProbe(member.get().databasePath()), deadline);
+        var notes = new ArrayList<>(buildPlanNotes(context, actions.toList()));
+        if (MemberDiagnostics.isMemberHanging(context.facts())) {
+            notes.add(EXPECTED_KILL_NOTE);
+        }
+        return StepPlan.PlannedActions.of(actions.toList(), notes);
+    }
+
+    private static void stopEtcdPod(
+            ControlPlaneContext context, MemberFacts member, ActionListBuilder actions, Duration deadline) {
+        var mover =
+                new StaticPodManifestMover(context, context.facts().manifests().orElseThrow(), deadline);
+        if (actions.isKubeletRunning()) {
+            // If an earlier step has already stopped the kubelet, the wait for the etcd member belongs to the rollback
+            // of that earlier step.
+            ServiceRestartChecks.awaitMemberInRollback(context, actions, member);
+        }
+        mover.moveManifestOut(actions, ControlPlaneComponent.ETCD);
+        if (!actions.isKubeletRunning()) {
+            // etcd members can be stopped in a specific order only while the kubelet is stopped, because a running
+            // kubelet stops the container at an unpredictable time.
+            createWaitForPreviousMember(context, deadline).ifPresent(actions::add);
+        }
+        mover.awaitContainerTermination(actions, List.of(ControlPlaneComponent.ETCD));
+    }
+
+    /**
+     * Returns an action that waits until the preceding etcd member in the stop order has stopped. Returns empty if this
+     * host's member stops first or has no leader.
+     */
+    private static Optional<Action> createWaitForPreviousMember(ControlPlaneContext context, Duration deadline) {
+        var order = computeStopOrder(context);
+        int ownIndex = order.indexOf(context.host());
+        if (ownIndex < 1) {
+            return Optional.empty();
+        }
+        var facts = context.cluster().of(order.get(ownIndex - 1)).member().orElseThrow();
+        // Multiply the timeout, because each member that stops before this member may take the full timeout.
+        return facts.peerUrls().stream()
+                .findFirst()
+                .map(PeerUrl::new)
+                .map(url -> new WaitForProbeAction(
+                        new ControlPlaneProbe.PeerPortClosedProbe(url.host(), url.port()),
+                        deadline.multipliedBy(ownIndex),
+                        ActionExecutionPhase.FORWARD));
+    }
+
+    /**
+     * Returns the hosts whose members have a leader, in the order in which they stop: the leader is last.
+     *
+     * <p>A stopping leader transfers leadership to a connected peer, and waits up to 7 s if that peer is stopping too.
+     * A follower, or a leader without peers, stops immediately (etcd: server/etcdserver/server.go,
+     * {@code TryTransferLeadershipOnShutdown}). When members stop one at a time, leadership is never transferred to a
+     * stopping member, even if the leader has changed since planning.
+     */
+    private static List<String> computeStopOrder(ControlPlaneContext context) {
+        var hosts = new ArrayList<>(context.streamTargetHostFacts()
+                .filter(host -> host.findMemberStatusIfLeaderKnown().isPresent())
+                .map(HostFacts::host)
+                .toList());
+        var leader = context.streamTargetHostFacts().filter(HostFacts::isLeader).findFirst();
+        leader.ifPresent(last -> {
+            hosts.remove(last.host());
+            hosts.add(last.host());
+        });
+        return hosts;
+    }
+
+    private static List<String> buildPlanNotes(ControlPlaneContext context, List<Action> actions) {
+        boolean waits = actions.stream()
+                .anyMatch(action -> action instanceof WaitForProbeAction await
+                        && await.probe() instanceof ControlPlaneProbe.PeerPortClosedProbe);
+        return waits
+                ? List.of("members stop one at a time, with the leader ("
+                        + computeStopOrder(context).getLast()
+                        + ") last, because a stopping leader transfers leadership and waits up to 7 s for a"
+                        + " peer that is also stopping")
+                : List.of();
+    }
+}

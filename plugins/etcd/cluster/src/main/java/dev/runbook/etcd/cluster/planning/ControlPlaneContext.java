@@ -1,0 +1,140 @@
+package dev.runbook.etcd.cluster.planning;
+
+import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.api.step.HostStateFlag;
+import dev.runbook.api.step.RunIdentity;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
+import dev.runbook.etcd.cluster.gather.CachingSnapshotReader;
+import dev.runbook.etcd.cluster.step.ControlPlaneAvailability;
+import dev.runbook.etcd.cluster.step.SnapshotReader;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A view of a {@link StepContext} that adds the facts about the control plane.
+ *
+ * @param cluster the cluster facts, including the control plane hosts that earlier steps create
+ */
+public record ControlPlaneContext(StepContext general, ClusterFacts cluster) {
+    /** The assumed throughput of a busy disk, in bytes per second. */
+    public static final int SLOW_DISK_BYTES_PER_SECOND = 10_000_000;
+
+    public static ControlPlaneContext of(StepContext general) {
+        return new ControlPlaneContext(general, ClusterFacts.from(general.facts()));
+    }
+
+    /** Returns the hosts on which this plan sets up a control plane. */
+    public NewControlPlaneFacts site() {
+        return general.facts().find(NewControlPlaneFacts.class).orElse(NewControlPlaneFacts.NONE);
+    }
+
+    /** Returns the members and API servers that are predicted to be serving requests when this step starts. */
+    public ControlPlaneAvailability availability() {
+        return general.facts()
+                .find(ControlPlaneAvailability.class)
+                .orElseGet(() -> ControlPlaneAvailability.fromClusterFacts(cluster));
+    }
+
+    public SnapshotReader snapshots() {
+        return getSnapshotReader(files());
+    }
+
+    static SnapshotReader getSnapshotReader(ControllerFileAccess files) {
+        return files.getOrCreateReader(SnapshotReader.class, () -> CachingSnapshotReader.of(files));
+    }
+
+    public HostFacts facts() {
+        return cluster().of(host());
+    }
+
+    /**
+     * Returns the step's timeout if set. Otherwise, adds the time to read the database from a slow disk to the default.
+     */
+    public Duration timeoutOrDefault(Duration defaultTimeout, long databaseBytes) {
+        return timeoutOrDefault(defaultTimeout.plusSeconds(databaseBytes / SLOW_DISK_BYTES_PER_SECOND));
+    }
+
+    /**
+     * Returns the size in bytes of the largest etcd database, considering both the members' current databases and the
+     * snapshots that this plan restores.
+     */
+    public long largestDatabaseBytes() {
+        return Math.max(cluster().largestDatabaseBytes(), snapshots().largestSnapshotSize());
+    }
+
+    /** Returns the step's timeout if set. Otherwise, adds the time to load the largest database to the default. */
+    public Duration computeTimeoutForDatabaseSize(Duration defaultTimeout) {
+        return timeoutOrDefault(defaultTimeout, largestDatabaseBytes());
+    }
+
+    /** Returns the hosts of this step that have an etcd member, in inventory order. */
+    public List<String> listEtcdMemberHosts() {
+        return stepHosts().stream()
+                .filter(host -> cluster().of(host).member().isPresent())
+                .toList();
+    }
+
+    /** Returns whether this run renews a certificate that had already expired at planning time. */
+    public boolean shouldRenewExpiredCertificates() {
+        return cluster().forSteps().shouldRenewExpiredCertificates(run().planned());
+    }
+
+    /** Returns the facts of the hosts that this step runs on, in inventory order. */
+    public Stream<HostFacts> streamTargetHostFacts() {
+        return stepHosts().stream().map(cluster()::of);
+    }
+
+    public String host() {
+        return general.host();
+    }
+
+    public List<String> stepHosts() {
+        return general.stepHosts();
+    }
+
+    public RunIdentity run() {
+        return general.run();
+    }
+
+    public ControllerFileAccess files() {
+        return general.files();
+    }
+
+    public PredictedHostState predictedHostState() {
+        return general.predictedHostState();
+    }
+
+    public PredictedHostState getPredictedStateOf(String host) {
+        return general.getPredictedStateOf(host);
+    }
+
+    public boolean isStateFlagSetByLaterStep(HostStateFlag effect) {
+        return general.isStateFlagSetByLaterStep(effect);
+    }
+
+    public boolean isStateFlagSetByEarlierStep(HostStateFlag effect) {
+        return general.isStateFlagSetByEarlierStep(effect);
+    }
+
+    public Duration timeoutOrDefault(Duration defaultTimeout) {
+        return general.timeoutOrDefault(defaultTimeout);
+    }
+
+    public boolean isFirstHost() {
+        return general.isFirstHost();
+    }
+
+    public StepPlan createPlanningFailure(String code, String summary, String hint) {
+        return general.createPlanningFailure(code, summary, hint);
+    }
+
+    public StepPlan reportMissingComponent(String reason) {
+        return general.reportMissingComponent(reason);
+    }
+}

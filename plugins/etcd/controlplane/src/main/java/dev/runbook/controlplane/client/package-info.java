@@ -1,5 +1,0 @@
-/** Clients for etcd members, which connect directly or through a host. */
-@NullMarked
-package dev.runbook.controlplane.client;
-
-import org.jspecify.annotations.NullMarked;

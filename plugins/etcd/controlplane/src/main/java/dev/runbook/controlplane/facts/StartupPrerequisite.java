@@ -1,7 +1,0 @@
-package dev.runbook.controlplane.facts;
-
-import dev.runbook.controlplane.model.StartupRequirement;
-import java.util.Optional;
-
-/** A prerequisite for restarting a component on a host, with the reason if the prerequisite is not met. */
-public record StartupPrerequisite(StartupRequirement requirement, Optional<String> unmetReason) {}

@@ -1,5 +1,0 @@
-/** Defines the facts about etcd members, API servers and their hosts. */
-@NullMarked
-package dev.runbook.controlplane.facts;
-
-import org.jspecify.annotations.NullMarked;

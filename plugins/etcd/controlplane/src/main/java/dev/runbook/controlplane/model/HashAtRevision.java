@@ -1,4 +1,0 @@
-package dev.runbook.controlplane.model;
-
-/** The HashKV result at a given revision. The hash is a CRC32C as an unsigned 32-bit number. */
-public record HashAtRevision(long revision, long hash) {}

@@ -1,5 +1,0 @@
-/** Defines the values that the actions, probes and facts of a control plane share. */
-@NullMarked
-package dev.runbook.controlplane.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The shell functions for etcd and the Kubernetes control plane. */
-@NullMarked
-package dev.runbook.controlplane.shell;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Reads bbolt database files: meta pages, branch and leaf pages, buckets, the freelist and the checksum trailer.
- *
- * <p>This package does not interpret etcd's keys and may depend only on the JDK.
- */
-@NullMarked
-package dev.runbook.etcd.bbolt;
-
-import org.jspecify.annotations.NullMarked;

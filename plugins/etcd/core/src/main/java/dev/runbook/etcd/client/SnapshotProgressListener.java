@@ -1,7 +1,0 @@
-package dev.runbook.etcd.client;
-
-/** A listener that receives the number of snapshot bytes transferred so far and the total size. */
-@FunctionalInterface
-public interface SnapshotProgressListener {
-    void onProgress(long bytes, long total);
-}

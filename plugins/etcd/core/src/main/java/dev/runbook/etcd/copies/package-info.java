@@ -1,5 +1,0 @@
-/** Compares copies of etcd's data: running members, data directories, snapshots and backups. */
-@NullMarked
-package dev.runbook.etcd.copies;
-
-import org.jspecify.annotations.NullMarked;

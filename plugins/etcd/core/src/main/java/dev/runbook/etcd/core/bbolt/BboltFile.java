@@ -1,0 +1,174 @@
+package dev.runbook.etcd.core.bbolt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.ConcurrentModificationReason;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.EmptyFileReason;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.InvalidSizeReason;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.NonRegularFileReason;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.TruncatedFileReason;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException.UnreadableFileReason;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
+
+/**
+ * A read-only bbolt database, with or without a snapshot's checksum trailer.
+ *
+ * <p>The file is memory-mapped, so heap usage does not depend on its size. Corruption, or truncation during a read,
+ * causes an {@link InvalidSnapshotException}. This class is thread-safe, but each {@link BboltCursor} must be used by
+ * only one thread.
+ */
+public final class BboltFile implements AutoCloseable {
+    private final Path path;
+    private final Arena arena;
+    private final MemorySegment file;
+    private final BboltPageReader pages;
+
+    private BboltFile(Path path, Arena arena, MemorySegment file, BboltPageReader pages) {
+        this.path = path;
+        this.arena = arena;
+        this.file = file;
+        this.pages = pages;
+    }
+
+    /** Memory-maps a bbolt file and validates its meta pages and size. */
+    public static BboltFile open(Path path) throws InvalidSnapshotException {
+        Arena arena = Arena.ofShared();
+        try {
+            return of(path, arena, mapFile(path, arena));
+        } catch (InvalidSnapshotException | RuntimeException | Error failure) {
+            arena.close();
+            throw failure;
+        }
+    }
+
+    /** Opens a bbolt database that is already in memory. Closing the database also closes its memory arena. */
+    public static BboltFile of(Path path, Arena arena, MemorySegment file) throws InvalidSnapshotException {
+        MetaPage meta = readWithCorruptionCheck(
+                path,
+                () -> MetaPageSelector.selectNewestValidMetaPage(file)
+                        .orElseThrow(
+                                () -> new InvalidSnapshotException(path, MetaPageSelector.diagnoseInvalidFile(file))));
+        long size = file.byteSize();
+        if (size < meta.usedBytes()) {
+            var evidence = "the meta page specifies " + meta.highWater() + " pages of " + meta.pageSize() + " bytes";
+            throw new InvalidSnapshotException(path, new TruncatedFileReason(size, meta.usedBytes(), evidence));
+        }
+        if (size % 512 != 0 && !hasChecksumTrailer(size)) {
+            throw new InvalidSnapshotException(path, new InvalidSizeReason(size));
+        }
+        return new BboltFile(path, arena, file, new BboltPageReader(file, meta, Optional.empty()));
+    }
+
+    private static MemorySegment mapFile(Path path, Arena arena) throws InvalidSnapshotException {
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+            if (attributes.isDirectory()) {
+                throw new InvalidSnapshotException(path, new NonRegularFileReason("directory"));
+            }
+            if (!attributes.isRegularFile()) {
+                throw new InvalidSnapshotException(path, new NonRegularFileReason("device, pipe or socket"));
+            }
+            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+                if (channel.size() == 0) {
+                    throw new InvalidSnapshotException(path, new EmptyFileReason());
+                }
+                return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
+            }
+        } catch (NoSuchFileException missing) {
+            throw new InvalidSnapshotException(path, new UnreadableFileReason("no such file"));
+        } catch (AccessDeniedException denied) {
+            throw new InvalidSnapshotException(path, new UnreadableFileReason("permission denied"));
+        } catch (IOException failure) {
+            throw new InvalidSnapshotException(path, new UnreadableFileReason(String.valueOf(failure.getMessage())));
+        }
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** Returns the file size in bytes, including the checksum trailer. */
+    public long size() {
+        return file.byteSize();
+    }
+
+    public BboltPageReader pageReader() {
+        return pages;
+    }
+
+    public MemorySegment mappedBytes() {
+        return file;
+    }
+
+    /** Returns the root bucket, which contains the top-level buckets. */
+    public BboltBucket root() throws InvalidSnapshotException {
+        return readWithCorruptionCheck(() -> BboltBucket.openRootBucket(this, pages));
+    }
+
+    /** Returns the top-level bucket with the given name, such as {@code key}, {@code meta} or {@code members}. */
+    public Optional<BboltBucket> findBucket(String name) throws InvalidSnapshotException {
+        MemorySegment wanted = MemorySegment.ofArray(name.getBytes(UTF_8));
+        BboltCursor cursor = root().cursor();
+        while (cursor.next()) {
+            if (MappedMemoryReader.compare(cursor.key(), wanted) == 0) {
+                return Optional.of(bucketAt(cursor));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the top-level bucket at the current position of a cursor over the root bucket. */
+    public BboltBucket bucketAt(BboltCursor cursor) throws InvalidSnapshotException {
+        return readWithCorruptionCheck(() -> BboltBucket.openAtCursor(this, pages, cursor));
+    }
+
+    /** Computes the SHA-256 of the file and verifies the checksum trailer. */
+    public SnapshotFileHash computeHash() throws InvalidSnapshotException {
+        long size = file.byteSize();
+        return readWithCorruptionCheck(
+                () -> SnapshotFileHash.of(file, hasChecksumTrailer(size) ? size - SnapshotFileHash.TRAILER : size));
+    }
+
+    /** Runs a read operation and converts low-level corruption errors into an exception that names the file. */
+    public <T> T readWithCorruptionCheck(ReadOperation<T> read) throws InvalidSnapshotException {
+        return readWithCorruptionCheck(path, read);
+    }
+
+    private static <T> T readWithCorruptionCheck(Path path, ReadOperation<T> read) throws InvalidSnapshotException {
+        try {
+            return read.read();
+        } catch (CorruptPageException damaged) {
+            throw new InvalidSnapshotException(path, damaged.reason());
+        } catch (InternalError fault) {
+            // The JVM reports SIGBUS as an InternalError. Either the mapped file was truncated or the disk failed.
+            throw new InvalidSnapshotException(
+                    path, new ConcurrentModificationReason(String.valueOf(fault.getMessage())));
+        }
+    }
+
+    /** An operation that reads the mapped file and may throw {@link CorruptPageException}. */
+    @FunctionalInterface
+    public interface ReadOperation<T> {
+        T read() throws InvalidSnapshotException;
+    }
+
+    private static boolean hasChecksumTrailer(long size) {
+        return size % 512 == SnapshotFileHash.TRAILER;
+    }
+
+    /** Unmaps the file. Buckets and cursors of this file can no longer be used. */
+    @Override
+    public void close() {
+        arena.close();
+    }
+}

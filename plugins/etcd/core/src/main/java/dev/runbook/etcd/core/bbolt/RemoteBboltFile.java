@@ -1,0 +1,180 @@
+package dev.runbook.etcd.core.bbolt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.BiPredicate;
+
+/**
+ * Reads small values from a bbolt database on another host by fetching only the required pages. If etcd writes to the
+ * file concurrently, inconsistent pages cause a {@link CorruptPageException}.
+ *
+ * @param <E> the exception thrown by the transport
+ */
+public final class RemoteBboltFile<E extends Exception> {
+    /** The size of two meta pages at the largest page size that etcd uses on Linux. */
+    private static final int HEAD_BYTES = 2 << 16;
+
+    /** The depth limit for B+tree traversals, which guards against cycles. No valid etcd database is this deep. */
+    private static final int MAX_DEPTH = 32;
+
+    /** Fetches a byte range. The result is shorter than requested if the file ends within the range. */
+    @FunctionalInterface
+    public interface RangeReader<E extends Exception> {
+        byte[] fetch(long offset, int length) throws E;
+    }
+
+    private final RangeReader<E> range;
+    private final MetaPage meta;
+    private final Map<Long, BboltPage> pages = new HashMap<>();
+
+    private RemoteBboltFile(RangeReader<E> range, MetaPage meta) {
+        this.range = range;
+        this.meta = meta;
+    }
+
+    public static <E extends Exception> RemoteBboltFile<E> open(RangeReader<E> range) throws E {
+        var head = range.fetch(0, HEAD_BYTES);
+        var meta = MetaPage.findNewest(head)
+                .orElseThrow(() -> new CorruptPageException(0, 0, "the database file has no valid meta page"));
+        return new RemoteBboltFile<>(range, meta);
+    }
+
+    /** Returns the length of both meta pages in bytes. Every transaction rewrites one of these pages. */
+    public int metaBytes() {
+        return 2 * meta.pageSize();
+    }
+
+    /** Returns the value of a key in a bucket, or empty if the bucket or key does not exist. */
+    public Optional<byte[]> readValue(String bucket, String key) throws E {
+        var top = findBucket(bucket);
+        return top.isEmpty() ? Optional.empty() : findValue(top.get(), key).map(MappedMemoryReader::copyToByteArray);
+    }
+
+    /** Returns the last key of a bucket, or empty if the bucket is empty or does not exist. */
+    public Optional<byte[]> readLastKey(String bucket) throws E {
+        var top = findBucket(bucket);
+        if (top.isEmpty()) {
+            return Optional.empty();
+        }
+        var page = top.get();
+        for (int depth = 0; depth < MAX_DEPTH; depth++) {
+            if (page.count() == 0) {
+                return Optional.empty();
+            }
+            if (!page.branch()) {
+                return Optional.of(MappedMemoryReader.copyToByteArray(page.key(page.count() - 1)));
+            }
+            page = fetchPage(page.getChildPageNumber(page.count() - 1));
+        }
+        throw newTreeTooDeepException(top.get());
+    }
+
+    /** Returns all entries of a small bucket, in key order. Names have one ISO 8859-1 character for each byte. */
+    public SequencedMap<String, byte[]> readBucketEntries(String bucket) throws E {
+        var entries = new LinkedHashMap<String, byte[]>();
+        visitEntries(bucket, new byte[0], (key, value) -> {
+            entries.put(
+                    new String(MappedMemoryReader.copyToByteArray(key), StandardCharsets.ISO_8859_1),
+                    MappedMemoryReader.copyToByteArray(value));
+            return true;
+        });
+        return entries;
+    }
+
+    /**
+     * Passes the entries of a bucket from a key onward to a visitor, in key order, until the visitor returns false.
+     *
+     * @return false if the bucket does not exist
+     */
+    public boolean visitEntries(String bucket, byte[] from, BiPredicate<MemorySegment, MemorySegment> visitor)
+            throws E {
+        var top = findBucket(bucket);
+        if (top.isPresent()) {
+            visitEntries(top.get(), MemorySegment.ofArray(from), visitor, 0);
+        }
+        return top.isPresent();
+    }
+
+    private boolean visitEntries(
+            BboltPage page, MemorySegment from, BiPredicate<MemorySegment, MemorySegment> visitor, int depth) throws E {
+        if (depth == MAX_DEPTH) {
+            throw newTreeTooDeepException(page);
+        }
+        for (int index = 0; index < page.count(); index++) {
+            boolean continues = page.branch()
+                    ? (index + 1 < page.count() && MappedMemoryReader.compare(page.key(index + 1), from) <= 0)
+                            || visitEntries(fetchPage(page.getChildPageNumber(index)), from, visitor, depth + 1)
+                    : MappedMemoryReader.compare(page.key(index), from) < 0
+                            || visitor.test(page.key(index), page.value(index));
+            if (!continues) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Optional<BboltPage> findBucket(String name) throws E {
+        var found = findValue(fetchPage(meta.rootPage()), name);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        var header = found.get();
+        long root = MappedMemoryReader.readLittleEndian64(header, 0);
+        return Optional.of(root == 0 ? BboltPage.read(header.asSlice(MetaPage.HEADER), 0, 0) : fetchPage(root));
+    }
+
+    private Optional<MemorySegment> findValue(BboltPage top, String name) throws E {
+        var wanted = MemorySegment.ofArray(name.getBytes(UTF_8));
+        var page = top;
+        for (int depth = 0; depth < MAX_DEPTH; depth++) {
+            int last = -1;
+            while (last + 1 < page.count() && MappedMemoryReader.compare(page.key(last + 1), wanted) <= 0) {
+                last++;
+            }
+            if (last < 0) {
+                return Optional.empty();
+            }
+            if (!page.branch()) {
+                return MappedMemoryReader.compare(page.key(last), wanted) == 0
+                        ? Optional.of(page.value(last))
+                        : Optional.empty();
+            }
+            page = fetchPage(page.getChildPageNumber(last));
+        }
+        throw newTreeTooDeepException(top);
+    }
+
+    private static CorruptPageException newTreeTooDeepException(BboltPage top) {
+        return new CorruptPageException(top.number(), 0, "the B+tree of the bbolt database exceeds the maximum depth");
+    }
+
+    private BboltPage fetchPage(long number) throws E {
+        var known = pages.get(number);
+        if (known != null) {
+            return known;
+        }
+        long offset = number * meta.pageSize();
+        var bytes = MemorySegment.ofArray(range.fetch(offset, meta.pageSize()));
+        if (bytes.byteSize() < meta.pageSize() || MappedMemoryReader.readLittleEndian64(bytes, 0) != number) {
+            throw new CorruptPageException(
+                    number, offset, "the bbolt page has the wrong page number or lies past the end of the file");
+        }
+        long overflowPages = MappedMemoryReader.readUnsigned32(bytes, 12);
+        if (overflowPages > meta.highWater() - number) {
+            throw new CorruptPageException(number, offset, "the bbolt page extends past the last page of the file");
+        }
+        var allBytes = overflowPages == 0
+                ? bytes
+                : MemorySegment.ofArray(range.fetch(offset, Math.toIntExact((overflowPages + 1) * meta.pageSize())));
+        var page = BboltPage.read(allBytes, number, offset);
+        pages.put(number, page);
+        return page;
+    }
+}

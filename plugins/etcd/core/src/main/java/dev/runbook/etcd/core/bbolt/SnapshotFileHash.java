@@ -1,0 +1,56 @@
+package dev.runbook.etcd.core.bbolt;
+
+import java.lang.foreign.MemorySegment;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Optional;
+
+/**
+ * The SHA-256 of a file and the result of verifying its checksum trailer.
+ *
+ * @param sha256 the hash of the entire file, including the trailer, in lowercase hexadecimal, or empty if not computed
+ */
+public record SnapshotFileHash(Optional<String> sha256, SnapshotChecksumResult trailer) {
+    public static final SnapshotFileHash NONE =
+            new SnapshotFileHash(Optional.empty(), new SnapshotChecksumResult.NotChecked());
+    static final int TRAILER = 32;
+    private static final long CHUNK = 1 << 20;
+
+    /**
+     * Hashes a memory-mapped snapshot file.
+     *
+     * @param body the length of the database in bytes, excluding the checksum that etcd may append
+     */
+    static SnapshotFileHash of(MemorySegment file, long body) {
+        var hex = HexFormat.of();
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            updateDigest(digest, file.asSlice(0, body));
+            if (body == file.byteSize()) {
+                return new SnapshotFileHash(
+                        Optional.of(hex.formatHex(digest.digest())), new SnapshotChecksumResult.NoTrailer());
+            }
+            String computed = hex.formatHex(((MessageDigest) digest.clone()).digest());
+            String stored = hex.formatHex(MappedMemoryReader.copyToByteArray(file.asSlice(body)));
+            updateDigest(digest, file.asSlice(body));
+            return new SnapshotFileHash(
+                    Optional.of(hex.formatHex(digest.digest())),
+                    stored.equals(computed)
+                            ? new SnapshotChecksumResult.TrailerVerified(stored)
+                            : new SnapshotChecksumResult.Mismatch(stored, computed));
+        } catch (NoSuchAlgorithmException | CloneNotSupportedException impossible) {
+            throw new IllegalStateException("this JDK does not provide a cloneable SHA-256 digest", impossible);
+        }
+    }
+
+    private static void updateDigest(MessageDigest digest, MemorySegment bytes) {
+        for (long offset = 0; offset < bytes.byteSize(); offset += CHUNK) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new IllegalStateException("interrupted while hashing a snapshot");
+            }
+            digest.update(bytes.asSlice(offset, Math.min(CHUNK, bytes.byteSize() - offset))
+                    .asByteBuffer());
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.runbook.etcd.core.encryption;
+
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
+import dev.runbook.etcd.core.snapshot.KeyspaceView;
+import dev.runbook.etcd.core.store.MvccKeyValue;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The encrypted objects in a snapshot, grouped by encryption key, with one sample value for each key. */
+public final class EncryptedObjects {
+    private record EncryptionKeyName(String provider, String name) {}
+
+    /**
+     * A sample encrypted value and the number of objects that use its encryption key. This is a class rather than a
+     * record, because it holds arrays.
+     */
+    private static final class EncryptedValueSample {
+        private final byte[] path;
+        private final byte[] value;
+        private long count;
+
+        EncryptedValueSample(MvccKeyValue key) {
+            this.path = key.keyAsBytes();
+            this.value = key.valueBytes();
+        }
+    }
+
+    private final Map<EncryptionKeyName, EncryptedValueSample> samples = new LinkedHashMap<>();
+
+    private EncryptedObjects() {}
+
+    public static EncryptedObjects collectFromSnapshot(KeyspaceView snapshot) throws InvalidSnapshotException {
+        var found = new EncryptedObjects();
+        snapshot.forEachEncryptedKey(found::recordEncryptedObject);
+        return found;
+    }
+
+    private void recordEncryptedObject(MvccKeyValue key) {
+        var start = key.value().asSlice(0, Math.min(key.value().byteSize(), EncryptionPrefix.MAX_LENGTH));
+        EncryptionPrefix.parseFromValue(MappedMemoryReader.copyToByteArray(start))
+                .ifPresent(prefix -> {
+                    var name = new EncryptionKeyName(prefix.provider(), prefix.keyName());
+                    samples.computeIfAbsent(name, _ -> new EncryptedValueSample(key)).count++;
+                });
+    }
+
+    /**
+     * Describes each encryption key that the snapshot needs but the EncryptionConfiguration lacks, including the number
+     * of affected objects. Descriptions contain no secrets. A KMS provider counts as present if the configuration names
+     * it.
+     *
+     * @param configuration the API server's EncryptionConfiguration, or empty if the API server has none
+     */
+    public List<String> findMissingKeys(Optional<EncryptionConfiguration> configuration) {
+        var missing = new ArrayList<String>();
+        samples.forEach((name, sample) -> {
+            var description = name.name() + " (" + name.provider() + ", " + sample.count
+                    + (sample.count == 1 ? " object" : " objects");
+            if (configuration.isEmpty() || !configuration.get().hasKey(name.provider(), name.name())) {
+                missing.add(description + ")");
+            } else if (!configuration.get().canRead(sample.path, sample.value)) {
+                missing.add(description + "; the configuration has a different key with the same name)");
+            }
+        });
+        return missing;
+    }
+}

@@ -1,0 +1,32 @@
+package dev.runbook.etcd.core.history;
+
+import dev.runbook.etcd.core.wal.WriteAheadLog;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * A write-ahead log on a host, which is read on demand.
+ *
+ * @param copy empty if the host's member uses the log. Otherwise, a label that the copies from the same event share,
+ *     such as the ID of the run that retained them.
+ * @param leaderRevision the member's current revision, if the member is the leader and uses this log
+ */
+public record MemberLog(
+        String host,
+        String directory,
+        Optional<String> copy,
+        long memberId,
+        long clusterId,
+        OptionalLong leaderRevision,
+        Reader reader) {
+    @FunctionalInterface
+    public interface Reader {
+        /** Reads the log. Segments that end well before the given Raft index may be left out. */
+        WriteAheadLog readFrom(long index) throws IOException;
+    }
+
+    public String name() {
+        return host + ":" + directory;
+    }
+}

@@ -1,0 +1,23 @@
+package dev.runbook.etcd.core.objects;
+
+/**
+ * The effect of a restore on one key.
+ *
+ * @param snapshotRevision the key's modification revision in the snapshot, or 0 if the key is not in the snapshot
+ * @param currentRevision the key's modification revision in the current store, or 0 if the key is not in the current
+ *     store
+ */
+public record KeyChange(ChangeType effect, String key, long snapshotRevision, long currentRevision) {
+    public enum ChangeType {
+        /** The key exists in the current cluster but not in the snapshot, so the restore deletes it. */
+        DELETED,
+        /** The key exists only in the snapshot, so the restore recreates it. */
+        RESTORED,
+        /** The key exists in both the snapshot and the current store, but its value or history differs. */
+        REVERTED
+    }
+
+    public RegistryKey toRegistryKey() {
+        return RegistryKey.of(key);
+    }
+}

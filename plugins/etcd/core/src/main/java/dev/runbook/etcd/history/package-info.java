@@ -1,5 +1,0 @@
-/** Reconstructs the past of an etcd cluster from snapshots and write-ahead logs. */
-@NullMarked
-package dev.runbook.etcd.history;
-
-import org.jspecify.annotations.NullMarked;

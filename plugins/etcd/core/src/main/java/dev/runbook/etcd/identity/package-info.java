@@ -1,5 +1,0 @@
-/** Member IDs, cluster IDs, and the initial cluster from which etcd computes them. */
-@NullMarked
-package dev.runbook.etcd.identity;
-
-import org.jspecify.annotations.NullMarked;

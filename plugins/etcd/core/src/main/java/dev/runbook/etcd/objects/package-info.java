@@ -1,8 +1,0 @@
-/**
- * Models how API servers store Kubernetes objects in etcd, including keys, encodings and metadata. Also compares two
- * etcd keyspaces.
- */
-@NullMarked
-package dev.runbook.etcd.objects;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Reads etcd's key-value store from the {@code key} bucket. Covers revisions, their protobuf values, the index of live
- * keys, and CRC-32C checksums.
- */
-@NullMarked
-package dev.runbook.etcd.store;
-
-import org.jspecify.annotations.NullMarked;

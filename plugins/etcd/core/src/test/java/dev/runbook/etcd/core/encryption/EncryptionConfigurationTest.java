@@ -1,0 +1,131 @@
+package dev.runbook.etcd.core.encryption;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.runbook.etcd.core.encryption.EncryptionConfiguration.DecryptionException;
+import dev.runbook.etcd.core.snapshot.KeyspaceView;
+import dev.runbook.etcd.core.snapshot.SnapshotFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests decryption of values that Go's libraries encrypted in the same way as the Kubernetes API server. */
+class EncryptionConfigurationTest {
+    private static final byte[] PATH = "/registry/secrets/shop/payment".getBytes(UTF_8);
+    private static final String SECRET = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
+    private static final Map<String, String> VALUES = Map.of(
+            "aescbc",
+            "azhzOmVuYzphZXNjYmM6djE6a2V5MTpzaXh0ZWVuIGJ5dGVzIGl2ar8dATFubZh+aAoKPKSslWaUt0JgOm11DSnF2VbBt2PyhfVB"
+                    + "eQCEWYDfUfVmGnW7XCDoCbhk/I4f2p0SjJO6kRQH31xJiCsJxmpGhd8PMsZJpbLJTQLq0iPNBvC7qLi5MHn1eF8OME7EbLaE"
+                    + "PKdTPlgYx+3CbEjdKGwHgTRSJYo=",
+            "aesgcm",
+            "azhzOmVuYzphZXNnY206djE6a2V5MTp0d2VsdmUgYnl0ZXM6m2kYsdzcG9bcnalvxMcJ/2SoRCkLHpW6I32BNaZwtjyAzOywy1jK"
+                    + "uesS6Y2sN3Rhuz3/hPsPzBFMogHmiZ7phLy8uRJUHpTq1d0eDHYWm88iAwVr9Q8inF+erXRKuE6cYPImhuK3esmrNaw0wdHZ"
+                    + "PAM506iqHAyUdkRJ6ydhueA1v78=",
+            "secretbox",
+            "azhzOmVuYzpzZWNyZXRib3g6djE6a2V5MTp0d2VudHktZm91ciBieXRlcyBub25jZSEMCIRvVbNDm5JyHCBmp+9d7cknNHVDksFU"
+                    + "nRSzeE1ybiUw3bPCajScIn/snFMrd2MNAKTHaheL806w6mS7U7fA9IouHr6g3BSu8OT9LZM4ztiOoNqZ4BfGYSRkgkjrspw7"
+                    + "3rrqbnzN2SBD+nAq+ShfkH01nMCt26wcndmNr7tNVTWVhBQ=");
+
+    private static EncryptionConfiguration configurationWithKey(String provider, String name, String secret) {
+        return EncryptionConfiguration.parse("""
+            apiVersion: apiserver.config.k8s.io/v1
+            kind: EncryptionConfiguration
+            resources:
+            - resources: [secrets]
+              providers:
+              - identity: {}
+              - %s:
+                  keys:
+                  - {name: %s, secret: %s}
+            """.formatted(provider, name, secret));
+    }
+
+    private static byte[] storedValue(String provider) {
+        return Base64.getDecoder().decode(VALUES.getOrDefault(provider, ""));
+    }
+
+    @Test
+    void decryptsValuesOfEveryEncryptionProvider() throws DecryptionException {
+        for (var provider : VALUES.keySet()) {
+            assertThat(configurationWithKey(provider, "key1", SECRET).decrypt(PATH, storedValue(provider)))
+                    .as(provider)
+                    .asString(UTF_8)
+                    .contains("\"name\":\"payment\"", "aHVudGVyMg==");
+        }
+    }
+
+    @Test
+    void reportsDecryptionFailuresWithoutRevealingSecrets() {
+        var other = Base64.getEncoder().encodeToString(new byte[32]);
+        for (var provider : VALUES.keySet()) {
+            assertThatThrownBy(
+                            () -> configurationWithKey(provider, "key2", SECRET).decrypt(PATH, storedValue(provider)))
+                    .hasMessage("the value is encrypted by provider " + provider
+                            + " with key key1, which is not in the configuration");
+            assertThatThrownBy(
+                            () -> configurationWithKey(provider, "key1", other).decrypt(PATH, storedValue(provider)))
+                    .hasMessageContaining("a different key of the same name");
+            var damaged = storedValue(provider);
+            damaged[damaged.length - 20] ^= 1;
+            if (!provider.equals("aescbc")) {
+                assertThatThrownBy(() ->
+                                configurationWithKey(provider, "key1", SECRET).decrypt(PATH, damaged))
+                        .hasMessageContaining("the value is corrupt");
+            }
+        }
+        assertThatThrownBy(() -> configurationWithKey("aesgcm", "key1", SECRET)
+                        .decrypt("/another/key".getBytes(UTF_8), storedValue("aesgcm")))
+                .isInstanceOf(DecryptionException.class);
+        assertThatThrownBy(() -> configurationWithKey("aescbc", "key1", SECRET)
+                        .decrypt(PATH, "k8s:enc:kms:v2:vault:x".getBytes(UTF_8)))
+                .hasMessageContaining("only the KMS plugin");
+    }
+
+    @Test
+    void findsRequiredEncryptionKeysMissingFromConfiguration(@TempDir Path directory) throws Exception {
+        var file = directory.resolve("encrypted.db");
+        try (var compressed = Objects.requireNonNull(getClass().getResourceAsStream("/etcd/atrest/encrypted.db.gz"));
+                var decompressed = new GZIPInputStream(compressed)) {
+            Files.copy(decompressed, file);
+        }
+        try (var opened = SnapshotFile.open(file)) {
+            var view = KeyspaceView.openAtLatestRevision(opened);
+            var objects = EncryptedObjects.collectFromSnapshot(view);
+            var other = Base64.getEncoder().encodeToString(new byte[32]);
+            assertThat(objects.findMissingKeys(Optional.empty()))
+                    .containsExactlyInAnyOrder(
+                            "key1 (aescbc, 1 object)", "key1 (aesgcm, 1 object)", "key1 (secretbox, 1 object)");
+            assertThat(objects.findMissingKeys(Optional.of(configurationWithKey("aesgcm", "key1", SECRET))))
+                    .containsExactlyInAnyOrder("key1 (aescbc, 1 object)", "key1 (secretbox, 1 object)");
+            assertThat(objects.findMissingKeys(Optional.of(configurationWithKey("aesgcm", "key1", other))))
+                    .contains("key1 (aesgcm, 1 object; the configuration has a different key with the same name)");
+        }
+    }
+
+    @Test
+    void returnsUnencryptedValuesUnchanged() throws DecryptionException {
+        var plain = "{}".getBytes(UTF_8);
+        assertThat(configurationWithKey("aescbc", "key1", SECRET).decrypt(PATH, plain))
+                .isSameAs(plain);
+    }
+
+    @Test
+    void rejectsInvalidConfigurationWithoutRevealingItsContent() {
+        for (var text : new String[] {"hunter2", "resources: [hunter2", "kind: Pod\nmetadata: {name: hunter2}"}) {
+            assertThatThrownBy(() -> EncryptionConfiguration.parse(text))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageNotContaining("hunter2");
+        }
+        assertThatThrownBy(() -> configurationWithKey("aescbc", "key1", "'*hunter2*'"))
+                .hasMessage("the secret of encryption key key1 is not valid base64");
+    }
+}

@@ -1,5 +1,0 @@
-/** Derives root causes and their fixes from the evidence. Nothing in this package contacts a host. */
-@NullMarked
-package dev.runbook.doctor.diagnosis;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Gathers what a diagnosis needs from the hosts and the members, without changing anything. */
-@NullMarked
-package dev.runbook.doctor.evidence;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,520 @@
+package dev.runbook.etcd.doctor.diagnosis;
+
+import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.model.MissingMount;
+import dev.runbook.api.model.Problem;
+import dev.runbook.etcd.cluster.configuration.HostConfiguration;
+import dev.runbook.etcd.cluster.facts.ApiServerFacts;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult.ReachableMemberStatus;
+import dev.runbook.etcd.cluster.facts.PeerUrls;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
+import dev.runbook.etcd.cluster.planning.RecoverySource;
+import dev.runbook.etcd.doctor.evidence.ComponentLog;
+import dev.runbook.etcd.doctor.evidence.ComponentState;
+import dev.runbook.etcd.doctor.evidence.Evidence;
+import dev.runbook.etcd.doctor.evidence.HostEvidence;
+import dev.runbook.etcd.doctor.evidence.LatestBackup;
+import dev.runbook.etcd.doctor.evidence.MemberStorage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Interprets the evidence as one etcd cluster: which hosts belong to it, which have its data, and whether it works. */
+final class ClusterView {
+    /** The state of the cluster's data on a host. */
+    enum MemberDataState {
+        INTACT,
+        /** The data directory is empty, or contains only what a failed start has written. */
+        MISSING,
+        DAMAGED,
+        /** The data belongs to another cluster. */
+        FOREIGN,
+        /** The data exists, but the member is configured with another directory. */
+        DISPLACED,
+        /** The data could not be examined, and may be intact. */
+        UNKNOWN
+    }
+
+    /**
+     * What identifies the cluster to which a host's data belongs.
+     *
+     * @param alone whether the member forms a cluster by itself. kubeadm's first member does so if it starts with an
+     *     empty data directory, and then even has the original cluster ID.
+     */
+    private record ClusterIdentity(String id, boolean alone) {}
+
+    /**
+     * Matches network connection errors. Errors from sudo, an SSH key or the SSH configuration do not show that the
+     * host is down.
+     */
+    private static final Pattern CONNECTION_FAILURE =
+            Pattern.compile("SSH connection to .* failed|ssh failed to connect|cannot resolve host name");
+
+    private static final Pattern REJECTED_CONNECTION =
+            Pattern.compile("(?i)host key|algorithm|no matching|forwarding|prohibited|permission denied");
+
+    private static final Pattern REMOVED = Pattern.compile("member has been permanently removed from the cluster");
+
+    /** The age from which data is taken for an old copy. With quorum, a rejoin is safer than a start with such data. */
+    private static final Duration MAX_DISPLACED_AGE = Duration.ofDays(1);
+
+    private final Evidence evidence;
+    private final Optional<ClusterIdentity> identity;
+
+    ClusterView(Evidence evidence) {
+        this.evidence = evidence;
+        var hostsByCluster = new LinkedHashMap<ClusterIdentity, List<HostFacts>>();
+        for (var host : evidence.facts().hosts().values()) {
+            // A member that was pointed to an empty directory still counts for the cluster whose data it has left.
+            findIdentity(host)
+                    .or(() -> findIdentityOfDataElsewhere(evidence, host))
+                    .ifPresent(found -> hostsByCluster
+                            .computeIfAbsent(found, _ -> new ArrayList<>())
+                            .add(host));
+        }
+        // If the hosts have data from several clusters, assume that the inventory describes the cluster found on the
+        // most hosts, even if its members are down.
+        this.identity = hostsByCluster.entrySet().stream()
+                .max(Comparator.<Map.Entry<ClusterIdentity, List<HostFacts>>>comparingInt(
+                                entry -> entry.getValue().size())
+                        .thenComparing(entry -> !entry.getKey().alone())
+                        .thenComparing(entry -> entry.getValue().stream().anyMatch(HostFacts::isLeader)))
+                .map(Map.Entry::getKey);
+    }
+
+    private static Optional<ClusterIdentity> findIdentity(HostFacts host) {
+        return host.memberStatus()
+                .map(status ->
+                        new ClusterIdentity(status.clusterId(), status.members().size() == 1))
+                .or(() -> findRecoverableData(host).map(data -> new ClusterIdentity(data.clusterId(), false)));
+    }
+
+    private static Optional<ClusterIdentity> findIdentityOfDataElsewhere(Evidence evidence, HostFacts host) {
+        var copies = evidence.storage()
+                .getOrDefault(host.host(), MemberStorage.EMPTY)
+                .dataElsewhere();
+        if (copies.isEmpty()) {
+            return Optional.empty();
+        }
+        for (var other : evidence.facts().hosts().values()) {
+            var otherIdentity = findIdentity(other);
+            if (otherIdentity.isPresent() && !otherIdentity.get().alone()) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(new ClusterIdentity(copies.getFirst().data().clusterId(), false));
+    }
+
+    static Optional<MemberDataOnDisk.RecoverableData> findRecoverableData(HostFacts host) {
+        return findDataOnDisk(host, MemberDataOnDisk.RecoverableData.class);
+    }
+
+    private static <D extends MemberDataOnDisk> Optional<D> findDataOnDisk(HostFacts host, Class<D> type) {
+        return host.surviving().orElse(List.of()).stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst();
+    }
+
+    static Optional<MissingMount> findMissingMount(HostFacts host) {
+        return host.member().flatMap(MemberFacts::findMissingMount);
+    }
+
+    Evidence evidence() {
+        return evidence;
+    }
+
+    HostEvidence evidenceOf(HostFacts host) {
+        return evidence.of(host);
+    }
+
+    MemberStorage storageOf(HostFacts host) {
+        return evidence.storage().getOrDefault(host.host(), MemberStorage.EMPTY);
+    }
+
+    ClusterFacts facts() {
+        return evidence.facts();
+    }
+
+    List<HostFacts> reachableHosts() {
+        return List.copyOf(facts().hosts().values());
+    }
+
+    /** Returns the hosts that could not be examined, in inventory order. */
+    List<String> failedHosts() {
+        return evidence.addresses().keySet().stream()
+                .filter(evidence.connectionFailures()::containsKey)
+                .toList();
+    }
+
+    /** Returns the hosts that may be down: SSH does not respond, and neither does a member on the host. */
+    List<String> hostsThatMayBeDown() {
+        return failedHosts().stream()
+                .filter(host -> isConnectionFailure(connectionFailureOf(host)) && !hasRespondingPeerPort(host))
+                .toList();
+    }
+
+    private static boolean isConnectionFailure(Problem failure) {
+        return failure.code().equals("unreachable")
+                && CONNECTION_FAILURE.matcher(failure.summary()).find()
+                && !REJECTED_CONNECTION.matcher(failure.summary()).find();
+    }
+
+    /** Returns whether the member of a host that could not be examined responds to another host. */
+    boolean hasRespondingPeerPort(String failedHost) {
+        return findEntryOfFailedHost(failedHost).filter(this::respondsToPeers).isPresent()
+                || listUnexaminedPeerUrls().stream().anyMatch(url -> isUrlOfHost(url, failedHost));
+    }
+
+    boolean isUrlOfHost(String url, String host) {
+        return EtcdConnectionConfig.fromUrl(url, Optional.empty())
+                .filter(address -> address.host().equals(host)
+                        || address.host().equals(evidence.addresses().get(host)))
+                .isPresent();
+    }
+
+    /** Returns the peer URLs that respond and belong to no examined host, if the member list is unknown. */
+    List<String> listUnexaminedPeerUrls() {
+        if (!members().isEmpty()) {
+            return List.of();
+        }
+        var examined = PeerUrls.normalize(facts().members().stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .toList());
+        return reachableHosts().stream()
+                .flatMap(host ->
+                        evidenceOf(host).peerProbes().keySet().stream().filter(url -> canReach(host, List.of(url))))
+                .filter(url -> !examined.containsAll(PeerUrls.normalize(List.of(url))))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    Problem connectionFailureOf(String host) {
+        return Objects.requireNonNull(evidence.connectionFailures().get(host));
+    }
+
+    /** Returns the names of the hosts that should have a member. */
+    List<String> etcdHostNames() {
+        return facts().groups()
+                .getOrDefault("etcd", List.copyOf(evidence.addresses().keySet()));
+    }
+
+    /** Returns the reachable hosts that should have a member. */
+    List<HostFacts> etcdHosts() {
+        return reachableHosts().stream()
+                .filter(host -> etcdHostNames().contains(host.host()))
+                .toList();
+    }
+
+    Optional<String> clusterId() {
+        return identity.map(ClusterIdentity::id);
+    }
+
+    /** Returns the hosts whose member belongs to the cluster and responds. */
+    List<HostFacts> respondingHosts() {
+        return reachableHosts().stream()
+                .filter(host ->
+                        host.memberStatus().isPresent() && findIdentity(host).equals(identity))
+                .toList();
+    }
+
+    /** Returns the hosts whose member belongs to the cluster and has a leader. */
+    List<HostFacts> healthyHosts() {
+        return respondingHosts().stream()
+                .filter(host -> host.findMemberStatusIfLeaderKnown().isPresent())
+                .toList();
+    }
+
+    boolean hasQuorum() {
+        return !healthyHosts().isEmpty();
+    }
+
+    /** Returns whether the query of a member has timed out, which does not show that the member is down. */
+    static boolean hasTimedOut(HostFacts host) {
+        return MemberDiagnostics.isMemberHanging(host);
+    }
+
+    /** Returns whether no member has answered, although enough members may be running to form a quorum. */
+    boolean isQuorumUnknown() {
+        long timedOut = etcdHosts().stream().filter(ClusterView::hasTimedOut).count();
+        return respondingHosts().isEmpty()
+                && timedOut > 0
+                && timedOut
+                                + failedHosts().stream()
+                                        .filter(etcdHostNames()::contains)
+                                        .count()
+                        >= quorumSize();
+    }
+
+    /** Returns whether etcd has stopped because a peer answered that the member was removed. */
+    boolean wasToldOfRemoval(HostFacts host) {
+        return etcdLogOf(host).findLastMessage(REMOVED).isPresent();
+    }
+
+    /**
+     * Returns whether etcd fails its initial corruption check while a former peer runs alone. That peer keeps the cluster
+     * ID, so the check compares two histories and says nothing about damage (seen with etcd 3.5.16 under kubeadm 1.34).
+     */
+    private boolean disagreesWithSeparatedPeer(HostFacts host) {
+        return findSeparatedPeer().isPresent()
+                && etcdLogOf(host)
+                        .findFatalMessage()
+                        .filter(message -> message.contains("inconsistency with peers"))
+                        .isPresent();
+    }
+
+    private Optional<HostFacts> findSeparatedPeer() {
+        return etcdHosts().stream()
+                .filter(host -> host.isLeader()
+                        && belongsToOtherCluster(host)
+                        && findIdentity(host).map(ClusterIdentity::id).equals(clusterId()))
+                .findFirst();
+    }
+
+    /**
+     * Returns the host that has removed all other members from its own member list, as --force-new-cluster does, if the
+     * other members have stopped for that reason.
+     */
+    Optional<HostFacts> findHostThatRemovedPeers() {
+        if (hasQuorum()
+                || etcdHostsWithData(MemberDataState.INTACT).stream()
+                        .noneMatch(host -> wasToldOfRemoval(host) || disagreesWithSeparatedPeer(host))) {
+            return Optional.empty();
+        }
+        return findSeparatedPeer().filter(host -> dataStateOf(host) == MemberDataState.FOREIGN);
+    }
+
+    /** Returns the hosts of the majority whose members have the same data, or an empty list if there is none. */
+    List<String> listAgreeingMajority() {
+        return evidence.members().findMajority(countVoters());
+    }
+
+    /** Returns the status of the member with the highest revision, preferring members that have a leader. */
+    Optional<ReachableMemberStatus> status() {
+        return (hasQuorum() ? healthyHosts() : respondingHosts())
+                .stream()
+                        .flatMap(host -> host.memberStatus().stream())
+                        .max(Comparator.comparingLong(ReachableMemberStatus::revision));
+    }
+
+    /** Returns the member list, which is empty if no member responds. */
+    List<ClusterMember> members() {
+        return status().map(ReachableMemberStatus::members).orElse(List.of());
+    }
+
+    List<String> alarms() {
+        return status().map(ReachableMemberStatus::alarms).orElse(List.of());
+    }
+
+    int countVoters() {
+        return members().isEmpty()
+                ? etcdHostNames().size()
+                : (int) members().stream().filter(member -> !member.learner()).count();
+    }
+
+    int quorumSize() {
+        return countVoters() / 2 + 1;
+    }
+
+    Optional<ClusterMember> findEntry(HostFacts host) {
+        return host.member().flatMap(member -> member.findInMemberList(members()));
+    }
+
+    /** Returns the entries of the etcd member list that do not match the configuration of any reachable host. */
+    List<ClusterMember> membersWithoutReachableHost() {
+        return members().stream()
+                .filter(entry -> reachableHosts().stream()
+                        .noneMatch(host -> findEntry(host).equals(Optional.of(entry))))
+                .toList();
+    }
+
+    /** Finds the member of a host that could not be examined, by its name, by its address, or by elimination. */
+    Optional<ClusterMember> findEntryOfFailedHost(String host) {
+        var candidates = membersWithoutReachableHost();
+        var names = List.of(host, evidence.addresses().getOrDefault(host, host));
+        var hostsWithoutEntry = etcdHostNames().stream()
+                .filter(name -> Optional.ofNullable(facts().hosts().get(name))
+                        .flatMap(this::findEntry)
+                        .isEmpty())
+                .toList();
+        return candidates.stream()
+                .filter(entry -> names.contains(entry.name())
+                        || entry.peerUrls().stream().anyMatch(url -> isUrlOfHost(url, host)))
+                .findFirst()
+                .or(() -> candidates.size() == 1 && hostsWithoutEntry.equals(List.of(host))
+                        ? Optional.of(candidates.getFirst())
+                        : Optional.empty());
+    }
+
+    /** Returns whether any host has received a response from the member's peer port. */
+    boolean respondsToPeers(ClusterMember member) {
+        return reachableHosts().stream().anyMatch(host -> canReach(host, member.peerUrls()));
+    }
+
+    boolean canReach(HostFacts from, List<String> peerUrls) {
+        return peerUrls.stream()
+                .anyMatch(url -> evidenceOf(from).peerProbes().get(url) instanceof ProbeResult.ProbeSuccess);
+    }
+
+    boolean isWorking(HostFacts host, String component) {
+        if (HostConfiguration.RUNTIMES.contains(component)) {
+            return evidenceOf(host).runtimeFailure().isEmpty();
+        }
+        return ComponentState.of(host, component).hasProcess()
+                && evidence.services().findSymptom(host.host(), component).isEmpty()
+                && (!component.equals(ControlPlaneComponent.ETCD)
+                        || host.findMemberStatusIfLeaderKnown().isPresent())
+                && (!component.equals(ControlPlaneComponent.API_SERVER)
+                        || evidenceOf(host).apiServerFailure().isEmpty());
+    }
+
+    List<HostFacts> listWorkingHosts(String component) {
+        return reachableHosts().stream()
+                .filter(host -> isWorking(host, component))
+                .toList();
+    }
+
+    /** Returns the control plane hosts that may be down, or whose API server is missing or not ready. */
+    List<String> listHostsWithoutApi() {
+        return facts().hostsInGroup("kube_control_plane").stream()
+                .filter(name -> Optional.ofNullable(facts().hosts().get(name))
+                        .map(host -> ApiServerFacts.of(host).isEmpty()
+                                || evidenceOf(host).apiServerFailure().isPresent())
+                        .orElseGet(() -> hostsThatMayBeDown().contains(name)))
+                .toList();
+    }
+
+    ComponentLog etcdLogOf(HostFacts host) {
+        return evidenceOf(host).logOf(ControlPlaneComponent.ETCD);
+    }
+
+    /** Returns whether the data directory has a write-ahead log. A failed start leaves only an empty database. */
+    static boolean hasDataFiles(MemberFacts member) {
+        return member.data().memberPresent()
+                && member.walDir().orElse(member.data()).walBytes() > 0;
+    }
+
+    MemberDataState dataStateOf(HostFacts host) {
+        if (host.member().isEmpty()
+                || host.identity().uid() != 0
+                || findMissingMount(host).isPresent()
+                || (host.memberStatus().isEmpty() && hasConnectionFailedDuringDataRead(host))) {
+            return MemberDataState.UNKNOWN;
+        }
+        if (findDisplacedData(host).isPresent()) {
+            return MemberDataState.DISPLACED;
+        }
+        if (belongsToOtherCluster(host)) {
+            return MemberDataState.FOREIGN;
+        }
+        if (!hasDataFiles(host.member().get())) {
+            return host.memberStatus().isPresent() && storageOf(host).holdsExistingLog()
+                    ? MemberDataState.DISPLACED
+                    : MemberDataState.MISSING;
+        }
+        return describeDamage(host).isPresent() ? MemberDataState.DAMAGED : MemberDataState.INTACT;
+    }
+
+    boolean belongsToOtherCluster(HostFacts host) {
+        return findIdentity(host).isPresent() && !findIdentity(host).equals(identity);
+    }
+
+    static boolean hasUnreadableData(HostFacts host) {
+        return findDataOnDisk(host, MemberDataOnDisk.UnrecoverableData.class).isPresent();
+    }
+
+    /** Returns the member's current data, if that data is outside the configured directory. */
+    Optional<MemberDataOnDisk.DataCopy> findDisplacedData(HostFacts host) {
+        if (storageOf(host).holdsDeletedLog()) {
+            return Optional.empty();
+        }
+        return streamDataElsewhere(host)
+                .filter(copy -> isAheadOfConfiguredDirectory(host, copy.data()))
+                .max(Comparator.comparingLong(copy -> copy.data().index()))
+                .filter(copy -> hasQuorum()
+                        ? copy.modified().isAfter(evidence.time().minus(MAX_DISPLACED_AGE))
+                        : !isDataElsewhereOutdated());
+    }
+
+    private Stream<MemberDataOnDisk.DataCopy> streamDataElsewhere(HostFacts host) {
+        return storageOf(host).dataElsewhere().stream()
+                .filter(copy -> clusterId().equals(Optional.of(copy.data().clusterId())))
+                .filter(copy -> members().isEmpty()
+                        || findEntry(host)
+                                .map(ClusterMember::id)
+                                .equals(Optional.of(copy.data().memberId())));
+    }
+
+    private static boolean isAheadOfConfiguredDirectory(HostFacts host, MemberDataOnDisk.RecoverableData data) {
+        return !hasDataFiles(host.member().orElseThrow())
+                || RecoverySource.ofMember(host).stream()
+                        .allMatch(own -> data.fingerprint().isAheadOf(own.fingerprint()));
+    }
+
+    /**
+     * Returns whether a member or the backup has committed writes that all data in other directories lacks. Members
+     * that start with such data could elect a leader among themselves, and would lose those writes.
+     */
+    private boolean isDataElsewhereOutdated() {
+        var copies = etcdHosts().stream().flatMap(this::streamDataElsewhere).toList();
+        var members = etcdHosts().stream().flatMap(host -> RecoverySource.ofMember(host).stream());
+        return Stream.concat(members, evidence.backup().map(LatestBackup::toSource).stream())
+                .map(source -> source.fingerprint().withoutLog())
+                .anyMatch(known -> copies.stream()
+                        .allMatch(copy -> known.isAheadOf(copy.data().fingerprint())));
+    }
+
+    /**
+     * Returns whether the connection to the host failed while the member's data was being read. Only connection errors
+     * start with the host's name.
+     */
+    private static boolean hasConnectionFailedDuringDataRead(HostFacts host) {
+        return findDataOnDisk(host, MemberDataOnDisk.UnrecoverableData.class)
+                .filter(data -> data.reason().matches("(?s)(host )?" + Pattern.quote(host.host()) + "[ :].*"))
+                .isPresent();
+    }
+
+    /** Describes why a member that has exited cannot start with its data. Returns empty if there is no such evidence. */
+    Optional<String> describeDamage(HostFacts host) {
+        if (ComponentState.of(host, ControlPlaneComponent.ETCD).hasProcess() || hasTimedOut(host)) {
+            return Optional.empty();
+        }
+        return ComponentExitReason.of(etcdLogOf(host))
+                .filter(reason -> reason == ComponentExitReason.DAMAGED_DATA && !disagreesWithSeparatedPeer(host))
+                .flatMap(_ -> etcdLogOf(host).findFatalMessage())
+                .map(message -> "etcd log: " + message)
+                .or(() -> findDataOnDisk(host, MemberDataOnDisk.UnrecoverableData.class)
+                        .map(MemberDataOnDisk.UnrecoverableData::reason));
+    }
+
+    List<HostFacts> etcdHostsWithData(MemberDataState state) {
+        return etcdHosts().stream().filter(host -> dataStateOf(host) == state).toList();
+    }
+
+    /** Returns whether the host has a member that cannot take part in the cluster with the data that it has. */
+    boolean hasLostData(HostFacts host) {
+        return switch (dataStateOf(host)) {
+            case MISSING, DAMAGED, FOREIGN -> true;
+            case INTACT, DISPLACED, UNKNOWN -> false;
+        };
+    }
+
+    static List<String> toNames(List<HostFacts> hosts) {
+        return hosts.stream().map(HostFacts::host).toList();
+    }
+}

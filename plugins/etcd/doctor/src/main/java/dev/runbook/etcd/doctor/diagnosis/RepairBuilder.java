@@ -1,0 +1,84 @@
+package dev.runbook.etcd.doctor.diagnosis;
+
+import static dev.runbook.etcd.cluster.planning.ControlPlaneComponent.ETCD;
+
+import dev.runbook.etcd.cluster.configuration.ComponentSetting;
+import dev.runbook.etcd.cluster.configuration.ConfigurationFault;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Builds the commands that repair the configuration of a host, for the faults whose repair is certain. */
+record RepairBuilder(ClusterView cluster, ShellCommandBuilder commands, HostFacts host) {
+    /** Matches the values that are safe in a sed expression. The placeholder of a secret is not among them. */
+    private static final Pattern PLAIN_VALUE = Pattern.compile("[\\w/.:,=@*+-]+");
+
+    /** Matches the settings that decide which data a component sees, or which version writes the data. */
+    private static final Pattern DATA_SETTING = Pattern.compile(
+            ".* (image|--root-dir|root|--etcd-prefix|.*encryption.*)|etcd .*(dir|name|volume|cluster).*");
+
+    /** Edits a copy outside the manifest directory, because the kubelet would load the temporary file of sed. */
+    static List<List<String>> buildManifestEdit(String file, String expression) {
+        var copy = file.replaceFirst("[^/]+/([^/]+)$", "$1.new");
+        var edit = List.of("sed", "-E", "-i", expression, copy);
+        return List.of(
+                List.of("cp", "-p", file, copy), edit, List.of("mv", copy, file), ComponentChecks.RESTART_KUBELET);
+    }
+
+    Optional<NextStep> unmask(ConfigurationFault fault) {
+        if (!fault.description().endsWith("LoadState is masked")
+                || fault.component().equals(ETCD)) {
+            return Optional.empty();
+        }
+        var unit = ControlPlaneComponent.unitName(fault.component());
+        var sequence = List.of(List.of("systemctl", "unmask", unit), List.of("systemctl", "restart", unit));
+        return Optional.of(buildStep("Unmask and start " + unit + ".", fault.component(), sequence));
+    }
+
+    /** Gives a setting the value that most hosts have, in a manifest or in a file of the kubelet or the runtime. */
+    Optional<NextStep> align(PeerComparison.Difference difference) {
+        var component = difference.component();
+        var setting = difference.setting();
+        var own = difference.own().map(ComponentSetting::formatValue);
+        var wanted = difference.wanted();
+        var key = setting.name().replaceFirst(".*\\.", "");
+        var manifest = host.manifest(component).filter(file -> file.path().equals(setting.file()));
+        if (!difference.isMajority()
+                || wanted.isPresent() != difference.theirs().isPresent()
+                || !Stream.of(key, own.orElse(key), wanted.orElse(key)).allMatch(PLAIN_VALUE.asMatchPredicate())
+                || DATA_SETTING.matcher(component + " " + setting.name()).matches()
+                || (component.equals(ETCD) && cluster.dataStateOf(host) != ClusterView.MemberDataState.INTACT)
+                || ((own.isEmpty() || wanted.isEmpty()) && !(key.startsWith("--") && manifest.isPresent()))) {
+            return Optional.empty();
+        }
+        var find = own.map(value -> "(" + key + "(=|: | = )\"?)" + value.replaceAll("[.*+]", "[$0]") + "(\"| |$)")
+                .map(assignment -> wanted.isPresent() ? assignment : "^ *- " + assignment)
+                .orElse("^( *- )" + component + "$");
+        var edit = wanted.map(value -> "s#" + find
+                        + (own.isPresent() ? "#\\1" + value + "\\3#" : "#&\\n\\1" + key + "=" + value + "#"))
+                .orElse("\\#" + find + "#d");
+        var description =
+                wanted.map(value -> "Set " + setting.name() + " to " + value).orElse("Remove " + setting.name())
+                        + ", as on " + String.join(", ", difference.peers()) + ".";
+        if (ConfigurationChecks.isNodeService(component)) {
+            var restart = List.of("systemctl", "restart", ControlPlaneComponent.unitName(component));
+            var sequence = List.of(
+                    List.of("sed", "-E", "-i", edit, setting.file()), List.of("systemctl", "daemon-reload"), restart);
+            return Optional.of(buildStep(description, component, sequence));
+        }
+        var lines = manifest.stream().flatMap(file -> file.text().lines());
+        if (lines.filter(Pattern.compile(find).asPredicate()).count() != 1) {
+            return Optional.empty();
+        }
+        return Optional.of(buildStep(description, component, buildManifestEdit(setting.file(), edit)));
+    }
+
+    private NextStep buildStep(String description, String component, List<List<String>> sequence) {
+        var command = commands.formatSequence(host.host(), sequence);
+        var step = new NextStep(description, List.of(command), component + " restarts on the host, no data loss");
+        return new HostChecks(cluster, commands, host).addStaticPodPrecaution(step);
+    }
+}

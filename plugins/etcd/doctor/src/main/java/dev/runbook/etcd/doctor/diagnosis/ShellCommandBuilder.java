@@ -1,0 +1,170 @@
+package dev.runbook.etcd.doctor.diagnosis;
+
+import dev.runbook.api.facts.SystemdUnitFacts;
+import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.model.SuggestedCommand.Invocation;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import dev.runbook.etcd.doctor.evidence.ComponentState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Builds commands that work when they are pasted into a shell on the controller. Every argument is quoted as needed,
+ * because paths and names come from the hosts.
+ *
+ * @param invocation the inventory and connection options with which the diagnosis was requested
+ * @param sshOptions the equivalent options of ssh
+ * @param sudoNeedsPassword whether the user has provided a sudo password outside the inventory
+ * @param unreachable the hosts that a runbook must be told to skip
+ */
+public record ShellCommandBuilder(
+        Invocation invocation,
+        List<String> sshOptions,
+        boolean sudoNeedsPassword,
+        Map<String, HostConnectionConfig> connections,
+        List<String> unreachable) {
+    public ShellCommandBuilder(
+            Invocation invocation,
+            List<String> sshOptions,
+            boolean sudoNeedsPassword,
+            Map<String, HostConnectionConfig> connections) {
+        this(invocation, sshOptions, sudoNeedsPassword, connections, List.of());
+    }
+
+    ShellCommandBuilder withUnreachableHosts(List<String> hosts) {
+        return new ShellCommandBuilder(invocation, sshOptions, sudoNeedsPassword, connections, hosts);
+    }
+
+    /** Returns the command that applies a shipped runbook with inputs such as {@code member=cp3}. */
+    String formatApply(String runbook, String... inputs) {
+        return startCommand(List.of("apply", runbook))
+                .withInputs(inputs)
+                .withUnreachable(unreachable)
+                .format(invocation);
+    }
+
+    String formatSubcommand(List<String> subcommand, List<String> options) {
+        return startCommand(subcommand).with(options).format(invocation);
+    }
+
+    private static SuggestedCommand startCommand(List<String> subcommand) {
+        return SuggestedCommand.of(subcommand).withInventory().withConnectionOptions();
+    }
+
+    /** Returns a step that runs commands as root on a host, without downtime or data loss. */
+    NextStep buildRepair(String description, HostFacts host, List<List<String>> sequence) {
+        return NextStep.createHarmlessStep(description, formatSequence(host.host(), sequence));
+    }
+
+    /** Returns the command that runs one command as root on a host. */
+    String formatOnHost(HostFacts host, String... arguments) {
+        return formatSequence(host.host(), List.of(List.of(arguments)));
+    }
+
+    /** Returns the command that runs several commands as root on a host, and stops at the first failure. */
+    String formatSequence(String host, List<List<String>> sequence) {
+        return formatAsRoot(
+                host,
+                sudo -> sequence.stream()
+                        .map(words -> sudo + CommandText.formatCommandLine(words))
+                        .collect(Collectors.joining(" && ")));
+    }
+
+    /** Returns the command that runs a command as root on a host, and passes its output through a fixed filter. */
+    String formatPipeline(HostFacts host, List<String> arguments, String filter) {
+        return formatAsRoot(host.host(), sudo -> sudo + CommandText.formatCommandLine(arguments) + " | " + filter);
+    }
+
+    /** Returns the command that runs a command as root, and saves its output in a private file of the login user. */
+    String formatSaveOutput(HostFacts host, List<String> arguments, String file) {
+        return formatAsRoot(
+                host.host(),
+                sudo -> "umask 077 && " + sudo + CommandText.formatCommandLine(arguments) + " >"
+                        + CommandText.formatCommandLine(List.of(file)));
+    }
+
+    /** Returns the command that runs a command as the login user, without a terminal that would alter its output. */
+    String formatAsLoginUser(String host, String... arguments) {
+        return wrapInSsh(host, false, CommandText.formatCommandLine(List.of(arguments)));
+    }
+
+    private String formatAsRoot(String host, UnaryOperator<String> buildScript) {
+        if (!(findPrivilegeEscalation(host) instanceof HostConnectionConfig.PrivilegeEscalation.SudoEscalation sudo)) {
+            return wrapInSsh(host, false, buildScript.apply(""));
+        }
+        return wrapInSsh(
+                host,
+                sudoNeedsPassword || sudo.password().isPresent(),
+                buildScript.apply(CommandText.formatCommandLine(sudo.command()) + " "));
+    }
+
+    private HostConnectionConfig.PrivilegeEscalation findPrivilegeEscalation(String host) {
+        return switch (Objects.requireNonNull(connections.get(host))) {
+            case HostConnectionConfig.SshConnection ssh -> ssh.become();
+            case HostConnectionConfig.LocalConnection local -> local.become();
+            case HostConnectionConfig.SimulatedConnection _ ->
+                new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation();
+        };
+    }
+
+    private String wrapInSsh(String host, boolean needsTerminal, String script) {
+        if (connections.get(host) instanceof HostConnectionConfig.LocalConnection) {
+            return script;
+        }
+        var words = new ArrayList<>(needsTerminal ? List.of("ssh", "-t") : List.of("ssh"));
+        words.addAll(sshOptions);
+        if (connections.get(host) instanceof HostConnectionConfig.SshConnection ssh) {
+            ssh.keys().forEach(key -> words.addAll(List.of("-i", key.toString())));
+            words.addAll(ssh.arguments());
+        } else {
+            words.add(host);
+        }
+        // Double quotes are easier to read than escaped single quotes, but safe only if the shell expands nothing in
+        // them.
+        boolean usesDoubleQuotes = script.contains("'") && script.matches("[^\"$`\\\\!]*");
+        return CommandText.formatCommandLine(words) + " "
+                + (usesDoubleQuotes ? '"' + script + '"' : CommandText.formatCommandLine(List.of(script)));
+    }
+
+    /** Returns the command that shows the end of a component's log. */
+    String formatShowLog(HostFacts host, String component) {
+        var unit = ComponentState.findUnit(host, component).map(SystemdUnitFacts::unit);
+        if (unit.isEmpty() && component.equals(ComponentState.KUBELET)) {
+            unit = Optional.of(ControlPlaneComponent.KUBELET_UNIT);
+        }
+        if (unit.isPresent()) {
+            return formatOnHost(host, "journalctl", "--no-pager", "-n", "50", "-u", unit.get());
+        }
+        return formatOnHost(host, "sh", "-c", "tail -n 30 /var/log/pods/kube-system_*/" + component + "/*.log");
+    }
+
+    /** Returns the command that runs etcdctl against the host's running member, in its container if necessary. */
+    String formatEtcdctl(HostFacts host, String... arguments) {
+        var words = new ArrayList<String>();
+        host.containers().stream()
+                .filter(container -> container.name().equals(ControlPlaneComponent.ETCD)
+                        && !host.tools().containsKey("etcdctl"))
+                .findFirst()
+                .ifPresent(container -> words.addAll(
+                        host.tools().containsKey("ctr")
+                                ? List.of(
+                                        "ctr", "-n", "k8s.io", "tasks", "exec", "--exec-id", "etcdctl", container.id())
+                                : List.of("crictl", "exec", container.id())));
+        var access = host.member().orElseThrow().access();
+        words.addAll(List.of("etcdctl", "--endpoints=" + access.url()));
+        access.tls().ifPresent(tls -> {
+            words.add(tls.caFile().map(path -> "--cacert=" + path).orElse("--insecure-skip-tls-verify"));
+            tls.identity().ifPresent(own -> words.addAll(List.of("--cert=" + own.certificate(), "--key=" + own.key())));
+        });
+        words.addAll(List.of(arguments));
+        return formatSequence(host.host(), List.of(words));
+    }
+}

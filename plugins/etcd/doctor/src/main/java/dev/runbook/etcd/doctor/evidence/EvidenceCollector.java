@@ -1,0 +1,270 @@
+package dev.runbook.etcd.doctor.evidence;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.client.EtcdMemberClient;
+import dev.runbook.etcd.cluster.client.MemberComparison;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult;
+import dev.runbook.etcd.cluster.gather.ClusterFactCollector;
+import dev.runbook.etcd.cluster.gather.RunningClusterReader;
+import dev.runbook.etcd.cluster.model.EtcdAlarms;
+import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import dev.runbook.etcd.operations.certificates.CertificateFileCollector;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+
+/**
+ * Gathers the evidence from all hosts concurrently.
+ *
+ * @param addresses the SSH address of each host by name, in inventory order
+ * @param groups the host names by inventory group
+ */
+public record EvidenceCollector(
+        NodeSet nodes,
+        SequencedMap<String, String> addresses,
+        Map<String, List<String>> groups,
+        LocalRunRecords localRuns,
+        Clock clock) {
+    private static final Set<String> CONNECTION_CODES =
+            Set.of("unreachable", FactCollector.LOGIN_REFUSED, FactCollector.HOST_HANGS);
+
+    private static final Duration WATCH_INTERVAL = Duration.ofSeconds(2);
+
+    /** The minimum pause between the API requests of a watch, which cost far more than a sample of the processes. */
+    private static final Duration REQUEST_INTERVAL = Duration.ofSeconds(8);
+
+    /**
+     * Gathers the evidence.
+     *
+     * @param known the problems that the caller has just found. A host whose connection failed is not tried again.
+     * @param onHostFinished runs on a host's thread once the host has reported its facts or has failed
+     * @param onFacts receives the standard facts, before the slower checks begin
+     */
+    public Evidence collect(List<Problem> known, Consumer<String> onHostFinished, Consumer<ClusterFacts> onFacts) {
+        return collect(known, onHostFinished, onFacts, Optional.empty());
+    }
+
+    private Evidence collect(
+            List<Problem> known,
+            Consumer<String> onHostFinished,
+            Consumer<ClusterFacts> onFacts,
+            Optional<ServiceEvidence> observed) {
+        var failures = new ConcurrentHashMap<>(findConnectionFailures(known));
+        var facts = collectFacts(failures, onHostFinished);
+        onFacts.accept(facts);
+        var peerUrls = listPeerUrls(facts);
+        var services = observed.orElseGet(new ServiceCollector(
+                nodes, facts, (name, e) -> failures.put(name, describeLostHost(name, e)))::collect);
+        var hosts = new ConcurrentHashMap<String, HostEvidence>();
+        var storage = new ConcurrentHashMap<String, MemberStorage>();
+        var reached = new LinkedHashMap<>(facts.hosts());
+        reached.keySet().removeAll(failures.keySet());
+        var _ = NodeSet.runInParallel(reached.keySet(), name -> {
+            var host = facts.of(name);
+            try {
+                var found = new HostEvidenceCollector(nodes, host, clock).collect(peerUrls, localRuns, services);
+                hosts.put(name, found);
+                if (host.member().isPresent()) {
+                    var collector = new MemberStorageCollector(
+                            nodes, facts, host, host.member().get());
+                    storage.put(name, collector.collect(found.fileSystems()));
+                }
+            } catch (NodeUnreachableException e) {
+                failures.put(name, describeLostHost(name, e));
+            }
+            return name;
+        });
+        reached.keySet().removeAll(failures.keySet());
+        var withData = new RunningClusterReader(nodes, new ClusterFacts(reached, groups)).addDataOutsideCluster();
+        var complete = CertificateFileCollector.addCertificatesToFacts(
+                new RunningClusterReader(nodes, withData).addCopiesAheadOfCluster(), nodes);
+        return new Evidence(
+                clock.instant(),
+                addresses,
+                complete,
+                hosts,
+                storage,
+                failures,
+                estimateLiveDataSize(complete),
+                List.of(),
+                Optional.empty(),
+                services,
+                MemberComparison.NONE);
+    }
+
+    /**
+     * Watches a control plane whose state is changing, to tell a start from a restart loop, and a late renewal from a
+     * lost Lease. Returns the given evidence at once if the state is stable, or if etcd is down and Kubernetes must fail.
+     *
+     * @param onWatch receives the reason before the watch begins, which lasts up to {@link ServiceEvidence#STARTUP_PERIOD}
+     */
+    public Evidence awaitSettled(Evidence evidence, Consumer<String> onWatch) throws InterruptedException {
+        var services = evidence.services();
+        var reason = services.findReasonToWatch();
+        if (reason.isEmpty()
+                || evidence.facts()
+                        .memberStatuses()
+                        .allMatch(status -> status.leaderId().isEmpty())) {
+            return evidence;
+        }
+        onWatch.accept(reason.get());
+        var lost = new ConcurrentHashMap<String, Problem>();
+        var collector =
+                new ServiceCollector(nodes, evidence.facts(), (name, e) -> lost.put(name, describeLostHost(name, e)));
+        var exits = new ArrayList<ServiceObservation>();
+        var deadline = clock.instant().plus(ServiceEvidence.STARTUP_PERIOD);
+        var nextRequests = clock.instant();
+        var stable = Optional.<ServiceEvidence>empty();
+        while (exits.isEmpty()
+                && lost.isEmpty()
+                && stable.isEmpty()
+                && clock.instant().isBefore(deadline)) {
+            Thread.sleep(WATCH_INTERVAL);
+            var later = collector.collectProcesses();
+            services.findEarlyExits(later).stream()
+                    .filter(process -> process.restarts() > 0 && !lost.containsKey(process.host()))
+                    .forEach(process -> exits.addAll(collector.describeExit(process, clock)));
+            services = later;
+            // Pods and Leases follow the processes, so they are only worth reading once the processes are stable.
+            if (exits.isEmpty()
+                    && later.findReasonToWatch().isEmpty()
+                    && clock.instant().isAfter(nextRequests)) {
+                stable = Optional.of(collector.collect())
+                        .filter(found -> found.findReasonToWatch().isEmpty());
+                nextRequests = clock.instant().plus(REQUEST_INTERVAL);
+            }
+        }
+        lost.putAll(evidence.connectionFailures());
+        // A failure is observed again, so that it agrees with the facts that must explain it.
+        var passed = stable.filter(found -> lost.isEmpty()
+                && found.stream(ServiceObservation.Symptom.class).findAny().isEmpty());
+        var settled = collect(List.copyOf(lost.values()), _ -> {}, _ -> {}, passed);
+        return settled.withServices(settled.services().prepend(exits));
+    }
+
+    /**
+     * Compares the members with each other and with the backups.
+     *
+     * @param backups the latest backup, followed by the earlier backups whose writes it may lack
+     * @param earlier a comparison of the members to use instead, because hashing a large database delays writes
+     */
+    public Evidence compareCopies(Evidence evidence, List<LatestBackup> backups, Optional<MemberComparison> earlier) {
+        var reader = new RunningClusterReader(nodes, evidence.facts());
+        var backup = LatestBackup.select(backups, reader);
+        return evidence.withCopies(earlier.orElseGet(reader::compareMembers), backup);
+    }
+
+    private static Problem describeLostHost(String name, NodeUnreachableException failure) {
+        return Problem.onHost(name, FactCollector.HOST_HANGS, failure.formatMessageWithoutHost(name), failure.advice());
+    }
+
+    private ClusterFacts collectFacts(Map<String, Problem> failures, Consumer<String> onHostFinished) {
+        var remaining = new LinkedHashMap<>(nodes.nodes());
+        remaining.keySet().removeAll(failures.keySet());
+        var result = ClusterFactCollector.collectFacts(new NodeSet(remaining), groups, clock, onHostFinished);
+        failures.putAll(findConnectionFailures(result.unreachable()));
+        return result.facts();
+    }
+
+    private Map<String, Problem> findConnectionFailures(List<Problem> problems) {
+        var failures = new HashMap<String, Problem>();
+        for (var problem : problems) {
+            if (CONNECTION_CODES.contains(problem.code())
+                    && problem.where() instanceof Problem.ProblemLocation.HostLocation(var host, var _)
+                    && addresses.containsKey(host)) {
+                failures.put(host, problem);
+            }
+        }
+        return failures;
+    }
+
+    /** Returns one peer URL of each member that is running, or whose state is unknown because it has no known host. */
+    private List<String> listPeerUrls(ClusterFacts facts) {
+        var running = facts.hosts().values().stream()
+                .filter(host ->
+                        ComponentState.of(host, ControlPlaneComponent.ETCD).hasProcess())
+                .flatMap(host -> host.member().stream())
+                .map(MemberFacts::peerUrls);
+        var elsewhere = facts.findMembersOnOtherHosts().stream().map(MemberStatusResult.ClusterMember::peerUrls);
+        return Stream.concat(
+                        Stream.concat(running, elsewhere)
+                                .flatMap(urls -> urls.stream().limit(1)),
+                        Stream.concat(listInitialPeerUrls(facts), guessPeerUrlsOfFailedHosts(facts)))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Returns the peer URLs that --initial-cluster lists for members that were not examined. Returns no URLs if a
+     * member list is available.
+     */
+    private static Stream<String> listInitialPeerUrls(ClusterFacts facts) {
+        if (facts.memberStatuses().findAny().isPresent()) {
+            return Stream.empty();
+        }
+        var examined = facts.members().stream().map(MemberFacts::name).toList();
+        return facts.members().stream()
+                .flatMap(member -> Stream.of(
+                        member.flags().getOrDefault("initial-cluster", "").split(",", -1)))
+                .map(entry -> entry.strip().split("=", 2))
+                .filter(entry -> entry.length == 2 && !examined.contains(entry[0]))
+                .map(entry -> entry[1]);
+    }
+
+    /**
+     * Combines the SSH address of each etcd host that failed with the peer port of another member, if no member list is
+     * available. With kubeadm, --initial-cluster omits the members that joined later.
+     */
+    private Stream<String> guessPeerUrlsOfFailedHosts(ClusterFacts facts) {
+        if (facts.memberStatuses().findAny().isPresent()) {
+            return Stream.empty();
+        }
+        return facts.members().stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .limit(1)
+                .flatMap(url -> facts.hostsInGroup("etcd").stream()
+                        .filter(host -> !facts.hosts().containsKey(host))
+                        .map(host -> addresses.getOrDefault(host, host))
+                        .filter(address -> !address.matches("localhost|127\\..*|::1"))
+                        .map(address -> address.contains(":") ? "[" + address + "]" : address)
+                        .map(address -> url.replaceFirst("(?<=://).*(?=:\\d+)", Matcher.quoteReplacement(address))));
+    }
+
+    private Optional<LiveDataEstimate> estimateLiveDataSize(ClusterFacts facts) {
+        return facts.hosts().values().stream()
+                .filter(host -> host.memberStatus().stream()
+                        .flatMap(status -> status.alarms().stream())
+                        .anyMatch(EtcdAlarms::isNoSpace))
+                .findFirst()
+                .flatMap(this::estimateLiveDataSize);
+    }
+
+    private Optional<LiveDataEstimate> estimateLiveDataSize(HostFacts host) {
+        try (var member = EtcdMemberClient.open(
+                nodes.node(host.host()), host.member().orElseThrow().access())) {
+            return Optional.of(LiveDataEstimate.measure(member));
+        } catch (NodeUnreachableException | MemberUnreachableException e) {
+            // The diagnosis reports the data size as unknown. The make-room runbook measures the exact size during
+            // planning.
+            return Optional.empty();
+        }
+    }
+}

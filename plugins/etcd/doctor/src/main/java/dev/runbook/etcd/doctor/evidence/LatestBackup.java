@@ -1,0 +1,142 @@
+package dev.runbook.etcd.doctor.evidence;
+
+import dev.runbook.engine.crypto.AgeDecryptionKeys;
+import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupAccess;
+import dev.runbook.etcd.backup.catalog.BackupContinuity;
+import dev.runbook.etcd.backup.catalog.BackupFinder;
+import dev.runbook.etcd.backup.catalog.BackupLocation;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.gather.RunningClusterReader;
+import dev.runbook.etcd.cluster.model.BackupTarget;
+import dev.runbook.etcd.cluster.planning.DataConflict;
+import dev.runbook.etcd.cluster.planning.RecoverySource;
+import dev.runbook.etcd.core.copies.DataFingerprint;
+import dev.runbook.etcd.core.copies.DataRelation;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The backup from which a cluster would be restored.
+ *
+ * @param location the value of the restore runbook's {@code snapshot} input
+ * @param cluster the comparable evidence from the running cluster, if a member has a leader
+ * @param peerUrls the peer URLs of the members when the backup was taken
+ * @param keyOptions the command-line options that provide the keys to decrypt and verify the backup
+ */
+public record LatestBackup(
+        String location,
+        Instant taken,
+        DataFingerprint data,
+        Optional<DataFingerprint> cluster,
+        List<String> peerUrls,
+        List<String> keyOptions) {
+    public LatestBackup {
+        peerUrls = List.copyOf(peerUrls);
+        keyOptions = List.copyOf(keyOptions);
+    }
+
+    /**
+     * Returns the selected backup, followed by the earlier backups whose writes it may lack.
+     *
+     * @param location a location whose store is a URL or an absolute path
+     * @param givenKeyOptions the options that provided the keys of {@code access}
+     */
+    public static List<LatestBackup> find(
+            BackupLocation location, BackupAccess access, List<String> givenKeyOptions, Consumer<String> notes)
+            throws IOException {
+        try (var store = access.openStore(location.store())) {
+            var found = BackupFinder.findBackup(store, location.choice(), access.readAllowedSigners(), Instant.now());
+            found.notes().forEach(notes);
+            var keyOptions = new ArrayList<>(givenKeyOptions);
+            if (found.backup().isEncrypted() && access.readAgeIdentities().equals(AgeDecryptionKeys.NONE)) {
+                keyOptions.addAll(List.of("--identity", "KEY_FILE"));
+            }
+            var all = new ArrayList<>(List.of(of(location.store(), found.backup(), keyOptions)));
+            for (var name : found.uncontinued()) {
+                var selector = new BackupLocation.BackupSelector.BackupNameSelector(name, BackupTarget.SNAPSHOT);
+                var earlier = BackupFinder.findBackup(store, selector, access.readAllowedSigners(), Instant.now());
+                all.add(of(location.store(), earlier.backup(), keyOptions));
+            }
+            return all;
+        }
+    }
+
+    /**
+     * Describes a backup that has a complete snapshot.
+     *
+     * @param store the URL or the absolute path of the store in which the backup was found
+     */
+    public static LatestBackup of(String store, Backup backup, List<String> keyOptions) {
+        var snapshot = backup.findSnapshotContent();
+        return new LatestBackup(
+                backup.formatLocationIn(store),
+                backup.name().taken(),
+                snapshot.map(BackupManifest.Snapshot::fingerprint).orElse(DataFingerprint.ofRevision("", 0)),
+                Optional.empty(),
+                snapshot.stream()
+                        .flatMap(content -> content.members().stream())
+                        .flatMap(member -> member.peerUrls().stream())
+                        .toList(),
+                keyOptions);
+    }
+
+    public RecoverySource toSource() {
+        return new RecoverySource.Snapshot(data, Optional.of(taken));
+    }
+
+    public LatestBackup withCluster(Optional<DataFingerprint> observed) {
+        return new LatestBackup(location, taken, data, observed, peerUrls, keyOptions);
+    }
+
+    public boolean isMissingFromCluster() {
+        return cluster.filter(running -> BackupContinuity.hasLost(running, data))
+                .isPresent();
+    }
+
+    /** Returns whether the cluster is behind the backup or has other writes, rather than being incomparable. */
+    public boolean isCertainlyMissing() {
+        return cluster.filter(running -> data.isAheadOf(running) || running.compareWith(data) == DataRelation.DIVERGED)
+                .isPresent();
+    }
+
+    /**
+     * Compares backups with the running cluster, and returns the backup that a diagnosis must consider.
+     *
+     * @param candidates the latest backup, followed by the earlier backups whose writes it may lack
+     */
+    public static Optional<LatestBackup> select(List<LatestBackup> candidates, RunningClusterReader reader) {
+        var backups = candidates.stream()
+                .map(backup -> backup.withCluster(reader.readFingerprint(backup.data)))
+                .toList();
+        return backups.stream()
+                .filter(backup -> backup.isMissingFromCluster()
+                        || (backup.cluster.isEmpty() && backups.getFirst().data.hasNeverStoredKey()))
+                .max(Comparator.comparingLong(backup -> backup.data.revision()))
+                .or(() -> backups.stream().findFirst());
+    }
+
+    public long revision() {
+        return data.revision();
+    }
+
+    /** Returns whether any member has a peer URL that a member had when the backup was taken. */
+    public boolean isOf(ClusterFacts facts) {
+        return facts.members().stream().anyMatch(member -> !Collections.disjoint(member.peerUrls(), peerUrls));
+    }
+
+    /** Describes the backup and its relation to the cluster in one sentence. */
+    public String describe() {
+        return "The backup " + location + " is at revision " + revision()
+                + cluster.map(running -> ", and the running members are " + DataConflict.describe(running, data))
+                        .orElse("")
+                + ".";
+    }
+}

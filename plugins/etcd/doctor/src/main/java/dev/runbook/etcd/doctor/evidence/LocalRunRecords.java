@@ -1,0 +1,16 @@
+package dev.runbook.etcd.doctor.evidence;
+
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * What this controller knows about the runs that may hold locks.
+ *
+ * @param journals the IDs of the runs whose journals are on this controller
+ * @param hasOwnerExited tests whether the owner of a lock is a process of this controller that no longer exists
+ */
+public record LocalRunRecords(Set<String> journals, Predicate<String> hasOwnerExited) {
+    public LocalRunRecords {
+        journals = Set.copyOf(journals);
+    }
+}

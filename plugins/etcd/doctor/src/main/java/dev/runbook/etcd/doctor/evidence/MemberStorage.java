@@ -1,0 +1,32 @@
+package dev.runbook.etcd.doctor.evidence;
+
+import dev.runbook.etcd.cluster.facts.MemberDataOnDisk.DataCopy;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Evidence about a member's data that does not depend on the configured data directory being the right one. Each part
+ * is gathered only if the facts give a reason, so it is empty for a healthy member.
+ *
+ * @param openLogs the WAL files that etcd processes hold open, as the kernel names them inside the container
+ * @param dataElsewhere the member data in the directories that the other members use, or that are used by default
+ * @param leftovers the size in bytes of each file that etcd neither reads nor removes, by path
+ */
+public record MemberStorage(List<String> openLogs, List<DataCopy> dataElsewhere, Map<String, Long> leftovers) {
+    public static final MemberStorage EMPTY = new MemberStorage(List.of(), List.of(), Map.of());
+
+    public MemberStorage {
+        openLogs = List.copyOf(openLogs);
+        dataElsewhere = List.copyOf(dataElsewhere);
+        leftovers = Map.copyOf(leftovers);
+    }
+
+    /** Returns whether the kernel marks an open WAL file as deleted (proc_pid_fd(5)). */
+    public boolean holdsDeletedLog() {
+        return openLogs.stream().anyMatch(path -> path.endsWith(" (deleted)"));
+    }
+
+    public boolean holdsExistingLog() {
+        return !openLogs.isEmpty() && !holdsDeletedLog();
+    }
+}

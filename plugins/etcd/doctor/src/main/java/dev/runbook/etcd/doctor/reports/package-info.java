@@ -1,0 +1,5 @@
+/** Renders a diagnosis as an HTML page and as Prometheus metrics. */
+@NullMarked
+package dev.runbook.etcd.doctor.reports;
+
+import org.jspecify.annotations.NullMarked;

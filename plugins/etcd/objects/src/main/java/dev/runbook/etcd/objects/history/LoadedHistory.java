@@ -1,0 +1,92 @@
+package dev.runbook.etcd.objects.history;
+
+import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
+import dev.runbook.etcd.backup.catalog.BackupException;
+import dev.runbook.etcd.cluster.gather.CachingSnapshotReader;
+import dev.runbook.etcd.cluster.gather.ClusterLogs;
+import dev.runbook.etcd.cluster.step.BackupResolver;
+import dev.runbook.etcd.cluster.step.SnapshotReader;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.history.ChangeHistory;
+import dev.runbook.etcd.core.history.ReplayWindow;
+import dev.runbook.etcd.core.history.UnreachablePointException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes that were read from the logs of a cluster.
+ *
+ * @param snapshot the location of the snapshot that the changes continue
+ */
+public record LoadedHistory(ChangeHistory changes, Optional<String> snapshot) {
+
+    /**
+     * Reads the changes since a backup, or all changes in the log.
+     *
+     * @param from a store, a backup in a store or a snapshot file, or null to use no backup
+     * @param notes receives the warnings, and the reasons why backups were skipped
+     */
+    public static LoadedHistory read(
+            ClusterLogs logs, @Nullable String from, BackupDownloadCache backups, Consumer<String> notes)
+            throws IOException, InvalidSnapshotException, UnreachablePointException {
+        if (from != null) {
+            return readFromBackup(logs, from, backups, notes);
+        }
+        var history = logs.readHistory();
+        logs.failures().forEach(failure -> notes.accept("warning: " + failure));
+        if (logs.hasCopies()) {
+            notes.accept("To see the changes before the last restore, pass --from with a backup from that time.");
+        }
+        return new LoadedHistory(history, Optional.empty());
+    }
+
+    private static LoadedHistory readFromBackup(
+            ClusterLogs logs, String location, BackupDownloadCache backups, Consumer<String> notes)
+            throws IOException, InvalidSnapshotException, UnreachablePointException {
+        var absolute = location.contains("://")
+                ? location
+                : Path.of(location).toAbsolutePath().normalize().toString();
+        var path = backups.resolveLocalPath(absolute).orElseGet(() -> Path.of(absolute));
+        var snapshots = new CachingSnapshotReader(backups);
+        var candidates = backups.isStore(path) ? listOldestFirst(backups.listSnapshots(path), logs) : List.of(path);
+        for (var candidate : candidates) {
+            boolean isLast = candidate.equals(candidates.getLast());
+            if (snapshots.read(candidate) instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem)) {
+                throw new BackupException(problem.summary(), problem.next());
+            }
+            try {
+                var window = logs.findWindow(snapshots.contents(candidate));
+                if (isLast || window.end() != ReplayWindow.End.INCOMPLETE) {
+                    Stream.concat(logs.failures().stream(), window.obstacles().stream())
+                            .forEach(failure -> notes.accept("warning: " + failure));
+                    window.source()
+                            .copy()
+                            .ifPresent(_ -> notes.accept("These changes are from "
+                                    + window.source().name() + ", which no member uses any longer."));
+                    return new LoadedHistory(window, Optional.of(backups.describeOrigin(candidate)));
+                }
+            } catch (UnreachablePointException e) {
+                if (isLast) {
+                    throw e;
+                }
+                notes.accept("Skipping " + backups.describeOrigin(candidate) + ": " + e.getMessage());
+            }
+        }
+        throw new IllegalStateException("internal error: the store has no backup to examine");
+    }
+
+    /** Returns the backups since the last restore that the logs probably reach. The newest backup is always included. */
+    private static List<Path> listOldestFirst(List<BackupResolver.StoredSnapshot> backups, ClusterLogs logs) {
+        var newest = backups.getFirst();
+        return backups.reversed().stream()
+                .filter(backup -> backup.equals(newest)
+                        || (backup.clusterId().equals(newest.clusterId()) && logs.canReach(backup)))
+                .map(BackupResolver.StoredSnapshot::local)
+                .toList();
+    }
+}

@@ -1,0 +1,54 @@
+package dev.runbook.etcd.objects.undelete;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A plan for restoring deleted Kubernetes objects. There is no rollback. After a failure,
+ * running the command again restores the remaining objects.
+ *
+ * @param source the backup or the history that the objects come from
+ * @param cluster the URL of the API server and the name of the kubeconfig context
+ * @param objects the planned action for each object, in execution order
+ * @param unreadable the objects that are skipped because they cannot be decoded
+ * @param unrecoverable the objects whose deletion is in the log, but whose value was not found
+ * @param warnings the warnings that do not concern a single object
+ */
+public record UndeletePlan(
+        String source,
+        String cluster,
+        List<PlannedObject> objects,
+        List<String> unreadable,
+        List<String> unrecoverable,
+        List<String> warnings,
+        boolean dropUnknownFields) {
+    public UndeletePlan {
+        objects = List.copyOf(objects);
+        unreadable = List.copyOf(unreadable);
+        unrecoverable = List.copyOf(unrecoverable);
+        warnings = List.copyOf(warnings);
+    }
+
+    /** Returns the Kubernetes objects that the plan creates or updates. */
+    public List<PlannedObject> objectsToChange() {
+        return objects.stream()
+                .filter(object -> object.action().changesCluster())
+                .toList();
+    }
+
+    public boolean hasBlockedObjects() {
+        return !unrecoverable.isEmpty()
+                || objects.stream().anyMatch(object -> object.action() == PlannedObject.Action.BLOCKED);
+    }
+
+    UndeletePlan withWarning(String warning) {
+        return new UndeletePlan(
+                source,
+                cluster,
+                objects,
+                unreadable,
+                unrecoverable,
+                Stream.concat(warnings.stream(), Stream.of(warning)).toList(),
+                dropUnknownFields);
+    }
+}

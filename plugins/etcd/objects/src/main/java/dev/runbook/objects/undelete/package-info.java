@@ -1,5 +1,0 @@
-/** Recreates deleted objects from a snapshot through the live API server, without replacing existing objects. */
-@NullMarked
-package dev.runbook.objects.undelete;
-
-import org.jspecify.annotations.NullMarked;

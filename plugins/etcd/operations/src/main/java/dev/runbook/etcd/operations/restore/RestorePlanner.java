@@ -1,0 +1,312 @@
+package dev.runbook.etcd.operations.restore;
+
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.engine.formats.text.CountFormatter;
+import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.cluster.availability.TargetEtcdVersion;
+import dev.runbook.etcd.cluster.facts.MemberConfigSource;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
+import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
+import dev.runbook.etcd.cluster.planning.ActionListBuilder;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.planning.DataDiskChecks;
+import dev.runbook.etcd.cluster.planning.EtcdAuthChecks;
+import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
+import dev.runbook.etcd.cluster.planning.RecoverySource;
+import dev.runbook.etcd.cluster.planning.RestoreDirectoryLayout;
+import dev.runbook.etcd.cluster.planning.RestorePreflightErrors;
+import dev.runbook.etcd.cluster.planning.RevisionBump;
+import dev.runbook.etcd.cluster.planning.SnapshotFileChecks;
+import dev.runbook.etcd.cluster.planning.SnapshotRestoreBinary;
+import dev.runbook.etcd.cluster.planning.SystemdUnitManager;
+import dev.runbook.etcd.cluster.step.SnapshotFacts;
+import dev.runbook.etcd.core.config.startup.EtcdVersion;
+import dev.runbook.etcd.core.identity.InitialCluster;
+import dev.runbook.etcd.core.identity.PeerUrl;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+final class RestorePlanner {
+    /**
+     * The minimum size in bytes at which hosts download a snapshot from each other. For smaller files, opening a port
+     * and generating a key takes longer than uploading the file to each host.
+     */
+    private static final long MIN_SHARED_SIZE = 16_000_000;
+
+    /** The size in bytes above which the uploaded snapshot is deleted at once, instead of by {@code runs clean}. */
+    private static final long MAX_RETAINED_UPLOAD_SIZE = 256_000_000;
+
+    private final RestoreStep.Parameters parameters;
+    private final ControlPlaneContext context;
+    private final SnapshotFacts snapshot;
+    private final boolean remoteOnly;
+    private final List<Problem> problems = new ArrayList<>();
+    private final List<Problem> warnings = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+
+    RestorePlanner(RestoreStep.Parameters parameters, ControlPlaneContext context, SnapshotFacts snapshot) {
+        this.parameters = parameters;
+        this.context = context;
+        this.snapshot = snapshot;
+        this.remoteOnly = context.snapshots().remoteOnlyBackups().contains(snapshot.path());
+    }
+
+    StepPlan plan() {
+        var member = context.facts().member();
+        if (member.isEmpty()) {
+            problems.addAll(MemberDiagnostics.explainMissingMember(
+                    context,
+                    "no etcd member is configured on this host",
+                    "run the `restore` step only on hosts in the etcd group; hosts that run only an API server"
+                            + " need only the steps that stop and start it"));
+            return new StepPlan.PlanningFailure(problems);
+        }
+        DataDiskChecks.checkMounted(context.facts()).ifPresent(problems::add);
+        warnings.addAll(DataDiskChecks.findMemoryWarnings(context.host(), member.get()));
+        var tool = parameters.version().isEmpty()
+                ? SnapshotRestoreBinary.find(context.facts(), member.get())
+                : TargetEtcdVersion.of(parameters.version().get(), parameters.image())
+                        .findRestoreTool(context, member.get());
+        if (tool.isEmpty()) {
+            problems.add(RestorePreflightErrors.createMissingToolProblem(context));
+            return new StepPlan.PlanningFailure(problems);
+        }
+        RestorePreflightErrors.checkSnapshotVersion(
+                        context.host(), snapshot, tool.get().version())
+                .filter(problem -> problem.isError() && !parameters.allowOtherVersion())
+                .ifPresent(problems::add);
+        if (!snapshot.trailer() && !parameters.skipHashCheck()) {
+            addProblem(
+                    "no-hash",
+                    snapshot.path() + " does not end with a SHA-256 checksum, so it may be incomplete",
+                    "use a file created by `etcdctl snapshot save FILE`; for a copy of member/snap/db, pass -e"
+                            + " skip_hash_check=true, or set skip_hash_check on this step in a custom runbook. A copy"
+                            + " may lack the latest writes, which are lost if they exist only in the WAL");
+        }
+        // Unlike the preflight check, this authentication check cannot be overridden, because the run would otherwise
+        // fail while the Kubernetes API is down.
+        EtcdAuthChecks.checkSnapshot(context, snapshot).ifPresent(problems::add);
+        var cluster = buildInitialCluster();
+        if (!problems.isEmpty()) {
+            return new StepPlan.PlanningFailure(problems);
+        }
+        var bump = computeRevisionBump(tool.get().version());
+        warnings.addAll(findMissingMemberWarnings(cluster.members().size()));
+        RestorePreflightErrors.checkSnapshotAlarms(context, snapshot)
+                .map(Problem::asWarning)
+                .ifPresent(warnings::add);
+        if (context.isFirstHost()) {
+            SnapshotFileChecks.checkV2Api(context.cluster()).ifPresent(warnings::add);
+            RecoverySource.checkSnapshotIsNewest(context.cluster(), snapshot, context.snapshots())
+                    .ifPresent(warnings::add);
+        }
+        var spec = buildMemberSpec(member.get(), cluster, bump);
+        if (remoteOnly && context.isFirstHost()) {
+            reportNoDownloadLimitations();
+        }
+        return problems.isEmpty() ? buildPlan(member.get(), tool.get(), spec) : new StepPlan.PlanningFailure(problems);
+    }
+
+    /** Reports the limitations of restoring a backup with --no-download. They are the same for all hosts. */
+    private void reportNoDownloadLimitations() {
+        if (!parameters.share()) {
+            addProblem(
+                    "not-downloaded",
+                    "--no-download requires each host to download the backup directly, which conflicts with `share:"
+                            + " false`",
+                    "omit either --no-download or `share: false`");
+        } else {
+            warnings.add(Problem.onCommandLine(
+                            "snapshot-not-read",
+                            "only the backup manifest is downloaded, so the snapshot is not checked for alarms,"
+                                    + " authentication, a downgrade in progress or objects that the API servers cannot"
+                                    + " decrypt. The KV hashes of the restored members are compared only with each"
+                                    + " other, not with the snapshot",
+                            "omit --no-download to check the contents of the snapshot and to see which objects the"
+                                    + " restore deletes")
+                    .asWarning());
+        }
+    }
+
+    private InitialCluster buildInitialCluster() {
+        var urls = new TreeMap<String, List<PeerUrl>>();
+        for (var host : context.listEtcdMemberHosts()) {
+            var member = context.cluster().of(host).member().orElseThrow();
+            var peerUrls = member.peerUrls().stream().map(PeerUrl::new).toList();
+            if (urls.put(member.name(), peerUrls) != null) {
+                addProblem(
+                        "duplicate-name",
+                        "two members are named " + member.name(),
+                        "set a unique --name for each member");
+            }
+        }
+        try {
+            return new InitialCluster(urls);
+        } catch (IllegalArgumentException e) {
+            addProblem(
+                    "bad-initial-cluster",
+                    String.valueOf(e.getMessage()),
+                    "correct the members' --name and --initial-advertise-peer-urls");
+            return InitialCluster.of(Map.of("none", "http://127.0.0.1:1"));
+        }
+    }
+
+    private OptionalLong computeRevisionBump(EtcdVersion version) {
+        var amount = RevisionBump.parse(parameters.bump()).computeBumpAmount(context.cluster(), snapshot.revision());
+        if (amount.isPresent() && !version.canBumpRevision()) {
+            notes.add("etcd " + version
+                    + " cannot bump the revision, so watches may miss events; after the run, restart all"
+                    + " Kubernetes API clients, including kubelet and kube-proxy on worker nodes");
+            return OptionalLong.empty();
+        }
+        if (RevisionBump.parse(parameters.bump()) instanceof RevisionBump.AutomaticBump
+                && RevisionBump.isHighestRevisionUncertain(context.cluster())) {
+            notes.add("not all members are responding, so the highest revision seen by clients could not be determined;"
+                    + " the revision bump includes a safety margin of "
+                    + RevisionBump.MARGIN_WITH_UNREACHABLE_MEMBER + " revisions");
+        }
+        return amount;
+    }
+
+    private RestoredMemberSpec buildMemberSpec(MemberFacts member, InitialCluster cluster, OptionalLong bump) {
+        var membership = cluster.computeClusterAndMemberIds(context.run().token());
+        var prediction = context.snapshots().predictRevisionAndHash(snapshot.path(), bump);
+        return new RestoredMemberSpec(
+                member.name(),
+                member.peerUrls(),
+                cluster.toString(),
+                context.run().token(),
+                bump,
+                membership.getMemberId(member.name()).toString(),
+                membership.clusterId().toString(),
+                prediction.revision(),
+                prediction.hash(),
+                Optional.of(snapshot.alarms()).filter(alarms -> !alarms.isEmpty()));
+    }
+
+    private StepPlan buildPlan(MemberFacts member, SnapshotRestoreBinary tool, RestoredMemberSpec spec) {
+        var layout = RestoreDirectoryLayout.of(member, context.run());
+        var actions = new ActionListBuilder(context.predictedHostState());
+        layout.createWorkDirectories(actions);
+        actions.add(new TransferAction.SendFile(
+                snapshot.path(),
+                layout.uploadedSnapshotPath(),
+                snapshot.size(),
+                snapshot.sha256(),
+                PathAttributes.PRIVATE_FILE,
+                shouldHostsFetchSnapshot() || remoteOnly
+                        ? context.snapshots().findStoredFile(snapshot.path())
+                        : Optional.empty(),
+                findAddressForServingSnapshotToPeers(member)));
+        actions.add(new EtcdDataAction.RestoreSnapshot(
+                tool.tool(),
+                layout.uploadedSnapshotPath(),
+                layout.newDataDirectory(),
+                layout.newWalDirectory(),
+                spec,
+                member.data().attributes(),
+                // The controller has verified the checksum in the snapshot, and the upload verifies the SHA-256 of the
+                // copy. The check of the restore tool would hash the same bytes a third time.
+                parameters.skipHashCheck() || !remoteOnly,
+                context.timeoutOrDefault(Duration.ofMinutes(10), snapshot.size()),
+                layout.findCurrentData()));
+        layout.copyDataDirectoryAttributes(actions);
+        if (snapshot.size() > MAX_RETAINED_UPLOAD_SIZE) {
+            // Free the disk space and the page cache before the member has to read its new database.
+            actions.add(new FileAction.RemoveUploadedFile(layout.uploadedSnapshotPath()));
+        }
+        if (member.source() instanceof MemberConfigSource.SystemdUnitSource unit
+                && context.isStateFlagSetByLaterStep(ControlPlaneFlag.MEMBER_STOPPED)) {
+            // Prepare the systemd unit now, so that the systemd reload does not add to the Kubernetes API downtime.
+            new SystemdUnitManager(context, unit.unit(), context.timeoutOrDefault(Duration.ofMinutes(2)))
+                    .installStartConditionDropIn(actions);
+        }
+        notes.add("the restore creates member " + spec.memberId() + " of cluster " + spec.clusterId() + ", at revision "
+                + spec.revision());
+        return StepPlan.PlannedActions.builder()
+                .actions(actions.toList())
+                .outputs(Map.of(
+                        "initial_cluster", spec.initialCluster(),
+                        "token", spec.token(),
+                        "cluster_id", spec.clusterId(),
+                        "member_id", spec.memberId(),
+                        "revision", spec.revision()))
+                .notes(notes)
+                .warnings(warnings)
+                .build();
+    }
+
+    private boolean shouldHostsFetchSnapshot() {
+        return parameters.share() && snapshot.size() >= MIN_SHARED_SIZE;
+    }
+
+    /** Returns the address at which other hosts can fetch the snapshot, or empty if it is not shared. */
+    private Optional<String> findAddressForServingSnapshotToPeers(MemberFacts member) {
+        return shouldHostsFetchSnapshot() && !remoteOnly && context.stepHosts().size() > 1
+                ? member.peerUrls().stream().findFirst().map(url -> new PeerUrl(url).host())
+                : Optional.empty();
+    }
+
+    private void addProblem(String code, String summary, String hint) {
+        problems.add(Problem.onHost(context.host(), code, summary, hint));
+    }
+
+    /**
+     * Returns warnings about etcd members that the restored cluster excludes. The warnings are the same for every host,
+     * so they are returned only for the first host.
+     */
+    private List<Problem> findMissingMemberWarnings(int members) {
+        var missing = context.cluster().findUnreachableInGroup("etcd");
+        if (missing.isEmpty() || !context.isFirstHost()) {
+            return List.of();
+        }
+        var warnings = new ArrayList<Problem>();
+        var names = String.join(", ", missing);
+        warnings.add(Problem.onCommandLine(
+                        "fewer-members",
+                        "the new cluster has " + CountFormatter.format(members, "member") + " and excludes " + names
+                                + "; "
+                                + describeFaultTolerance((members - 1) / 2) + " until " + names
+                                + (missing.size() == 1 ? " has" : " have") + " joined",
+                        "keep etcd and the API server on " + names
+                                + " stopped or isolated; when the host is up again, run "
+                                + missing.stream()
+                                        .map(host -> SuggestedCommand.apply("rejoin")
+                                                .withInputs("member=" + host)
+                                                .inBackticks())
+                                        .collect(Collectors.joining(", then ")))
+                .asWarning());
+        int before = context.cluster().hostsInGroup("etcd").size();
+        if (2 * missing.size() > before) {
+            warnings.add(Problem.onCommandLine(
+                            "unreachable-majority",
+                            "the excluded hosts " + names + " hold a majority of the old members (" + missing.size()
+                                    + " of " + before
+                                    + "); if they are running or start again, they will elect their own leader and"
+                                    + " serve the old data alongside the new cluster",
+                            "keep " + names
+                                    + " powered off, or isolated from all clients and load balancers, until they have"
+                                    + " joined the new cluster")
+                    .asWarning());
+        }
+        return warnings;
+    }
+
+    private static String describeFaultTolerance(int failures) {
+        return failures == 0
+                ? "the cluster cannot tolerate any member failure"
+                : "the cluster can tolerate the failure of " + CountFormatter.format(failures, "member");
+    }
+}

@@ -1,0 +1,69 @@
+package dev.runbook.etcd.cluster.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
+import dev.runbook.engine.runtime.simulator.SimulationContext;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.FactEdits;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult;
+import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
+import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.factsfile.FactsFile;
+import dev.runbook.etcd.cluster.gather.ClusterFactCollector;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a member that is unreachable in the facts is unreachable for the same reason when simulated. */
+class SimUnreachableMemberTest {
+    private static ClusterFacts gatherSimulatedFacts(ClusterFacts facts) {
+        var fleet = SimulatedNodeSet.of(facts.toFacts(), SimulationContext.createForDryRun());
+        var result = ClusterFactCollector.collectFacts(
+                new NodeSet(fleet.asNodes()), facts.groups(), fleet.simulation().virtualClock());
+        assertThat(result.unreachable()).isEmpty();
+        return result.facts();
+    }
+
+    @Test
+    void preservesUnreachableReasonFromFactsFile() throws IOException {
+        var text = Files.readString(Path.of("src/test/resources/facts/tls-without-loopback.json"));
+        assertThat(FactsFile.read("facts.json", text))
+                .isInstanceOfSatisfying(FactsFile.ParseResult.ParsedFacts.class, read -> {
+                    var found = gatherSimulatedFacts(read.facts());
+                    assertThat(found.members())
+                            .hasSize(3)
+                            .allSatisfy(member -> assertThat(member.live())
+                                    .isInstanceOfSatisfying(
+                                            MemberStatusResult.UnreachableMemberStatus.class, status -> {
+                                                assertThat(status.cause()).isEqualTo(MemberUnreachableReason.TLS);
+                                                assertThat(status.reason()).contains("No subject alternative names");
+                                            }));
+                    var again = FactsFile.read("again.json", FactsFile.write(found, read.recordedAt()));
+                    assertThat(again)
+                            .isInstanceOfSatisfying(
+                                    FactsFile.ParseResult.ParsedFacts.class,
+                                    second -> assertThat(second.facts().members())
+                                            .allSatisfy(member -> assertThat(
+                                                            ((MemberStatusResult.UnreachableMemberStatus) member.live())
+                                                                    .cause())
+                                                    .isEqualTo(MemberUnreachableReason.TLS)));
+                });
+    }
+
+    /**
+     * If an etcd member was stopped when the facts were gathered, the simulation must not start its container or
+     * systemd unit.
+     */
+    @Test
+    void doesNotStartStoppedMemberInSimulation() {
+        for (var facts : java.util.List.of(SampleFacts.stacked(), SampleFacts.external())) {
+            var name = facts.hosts().firstEntry().getKey();
+            var host = gatherSimulatedFacts(FactEdits.editHost(facts, name, FactEdits.withUnreachableMember()))
+                    .of(name);
+            assertThat(host.isMemberRunning(host.member().orElseThrow())).isFalse();
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** Step types that back up etcd and the certificates, and that test a backup in a restore drill. */
-@NullMarked
-package dev.runbook.steps.backup;
-
-import org.jspecify.annotations.NullMarked;

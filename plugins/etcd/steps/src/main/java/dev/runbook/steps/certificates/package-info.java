@@ -1,5 +1,0 @@
-/** Finds and renews the certificates of a control plane. Private keys never leave this package. */
-@NullMarked
-package dev.runbook.steps.certificates;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Step types that rotate the key with which the API servers encrypt objects in etcd. */
-@NullMarked
-package dev.runbook.steps.encryption;
-
-import org.jspecify.annotations.NullMarked;

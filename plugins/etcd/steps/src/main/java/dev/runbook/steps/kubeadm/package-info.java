@@ -1,5 +1,0 @@
-/** Keeps the ConfigMap {@code kube-system/kubeadm-config} consistent with the changes that a run makes on the hosts. */
-@NullMarked
-package dev.runbook.steps.kubeadm;
-
-import org.jspecify.annotations.NullMarked;

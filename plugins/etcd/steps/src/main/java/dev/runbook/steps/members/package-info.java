@@ -1,5 +1,0 @@
-/** Step types that add, promote and remove etcd members, and that transfer leadership. */
-@NullMarked
-package dev.runbook.steps.members;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The built-in step types, each in its own subpackage, and the registry that lists them. */
-@NullMarked
-package dev.runbook.steps;
-
-import org.jspecify.annotations.NullMarked;

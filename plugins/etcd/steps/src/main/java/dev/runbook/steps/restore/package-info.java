@@ -1,5 +1,0 @@
-/** Step types that restore a snapshot, switch to the restored data, and salvage a database after quorum is lost. */
-@NullMarked
-package dev.runbook.steps.restore;
-
-import org.jspecify.annotations.NullMarked;

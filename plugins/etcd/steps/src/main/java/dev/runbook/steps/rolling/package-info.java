@@ -1,5 +1,0 @@
-/** Logic shared by steps that change the etcd version, or change one member at a time in a running cluster. */
-@NullMarked
-package dev.runbook.steps.rolling;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Logic shared by step types, such as stopping static pods and units and laying out data directories. */
-@NullMarked
-package dev.runbook.steps.shared;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Step types that change the version of etcd, or return to the manifests from before a Kubernetes upgrade. */
-@NullMarked
-package dev.runbook.steps.upgrade;
-
-import org.jspecify.annotations.NullMarked;
