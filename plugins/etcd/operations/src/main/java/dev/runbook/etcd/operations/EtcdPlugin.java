@@ -2,56 +2,33 @@ package dev.runbook.etcd.operations;
 
 import dev.runbook.api.step.Plugin;
 import dev.runbook.api.step.StepType;
-import dev.runbook.engine.transport.HostSideReplacement;
-import dev.runbook.etcd.backup.steps.BackupPkiStep;
-import dev.runbook.etcd.backup.steps.SnapshotStep;
-import dev.runbook.etcd.cluster.action.ControlPlaneAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.checks.PostRestoreCheckStep;
-import dev.runbook.etcd.cluster.checks.PreflightStep;
-import dev.runbook.etcd.cluster.checks.VerifyKubeletsStep;
-import dev.runbook.etcd.cluster.checks.VerifyStep;
-import dev.runbook.etcd.cluster.lifecycle.PatchManifestStep;
-import dev.runbook.etcd.cluster.lifecycle.ReleaseLeaderLeasesStep;
-import dev.runbook.etcd.cluster.lifecycle.RestartApiServerStep;
-import dev.runbook.etcd.cluster.lifecycle.RestartEtcdStep;
-import dev.runbook.etcd.cluster.lifecycle.RestartKubeletStep;
-import dev.runbook.etcd.cluster.lifecycle.RestartStaticPodsStep;
-import dev.runbook.etcd.cluster.lifecycle.StartApiServerStep;
-import dev.runbook.etcd.cluster.lifecycle.StartEtcdStep;
-import dev.runbook.etcd.cluster.lifecycle.StopApiServerStep;
-import dev.runbook.etcd.cluster.lifecycle.StopEtcdStep;
-import dev.runbook.etcd.operations.certificates.RenewCertificatesStep;
-import dev.runbook.etcd.operations.encryption.AddEncryptionKeyStep;
-import dev.runbook.etcd.operations.encryption.ReencryptStep;
-import dev.runbook.etcd.operations.encryption.RetireEncryptionKeysStep;
-import dev.runbook.etcd.operations.encryption.UseEncryptionKeyStep;
-import dev.runbook.etcd.operations.maintenance.CompactStep;
-import dev.runbook.etcd.operations.maintenance.DefragmentStep;
-import dev.runbook.etcd.operations.maintenance.DisarmAlarmStep;
-import dev.runbook.etcd.operations.members.AddMemberStep;
-import dev.runbook.etcd.operations.members.MoveLeaderStep;
-import dev.runbook.etcd.operations.members.PromoteMemberStep;
-import dev.runbook.etcd.operations.members.RemoveMemberStep;
-import dev.runbook.etcd.operations.members.UpdateEtcdServersStep;
-import dev.runbook.etcd.operations.newsite.MarkControlPlaneStep;
-import dev.runbook.etcd.operations.newsite.PrepareControlPlaneStep;
-import dev.runbook.etcd.operations.newsite.RestorePkiStep;
-import dev.runbook.etcd.operations.newsite.UpdateKubernetesObjectsStep;
-import dev.runbook.etcd.operations.restore.RecoverMemberDataStep;
-import dev.runbook.etcd.operations.restore.ReplayStep;
-import dev.runbook.etcd.operations.restore.RestoreDrillStep;
-import dev.runbook.etcd.operations.restore.RestoreStep;
-import dev.runbook.etcd.operations.restore.SwitchDataDirectoryStep;
-import dev.runbook.etcd.operations.upgrade.EnableDowngradeStep;
-import dev.runbook.etcd.operations.upgrade.StageEtcdVersionStep;
-import dev.runbook.etcd.operations.upgrade.StageManifestsStep;
-import dev.runbook.etcd.operations.upgrade.SwitchManifestsStep;
-import dev.runbook.etcd.operations.upgrade.UpgradeEtcdStep;
+import dev.runbook.etcd.backup.steps.BackupCapability;
+import dev.runbook.etcd.cluster.Capability;
+import dev.runbook.etcd.cluster.ClusterCapability;
+import dev.runbook.etcd.operations.certificates.CertificatesCapability;
+import dev.runbook.etcd.operations.encryption.EncryptionCapability;
+import dev.runbook.etcd.operations.maintenance.MaintenanceCapability;
+import dev.runbook.etcd.operations.members.MembersCapability;
+import dev.runbook.etcd.operations.newsite.NewSiteCapability;
+import dev.runbook.etcd.operations.restore.RestoreCapability;
+import dev.runbook.etcd.operations.upgrade.UpgradeCapability;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The step types for etcd and the Kubernetes control plane. */
 public final class EtcdPlugin implements Plugin {
+    /** The capabilities, in the order of the reference documentation. */
+    static final List<Capability> CAPABILITIES = List.of(
+            new ClusterCapability(),
+            new BackupCapability(),
+            new RestoreCapability(),
+            new NewSiteCapability(),
+            new MembersCapability(),
+            new UpgradeCapability(),
+            new MaintenanceCapability(),
+            new EncryptionCapability(),
+            new CertificatesCapability());
+
     @Override
     public int apiVersion() {
         return API_VERSION;
@@ -64,54 +41,19 @@ public final class EtcdPlugin implements Plugin {
 
     @Override
     public List<StepType<?>> steps() {
-        return List.of(
-                new PreflightStep(),
-                new SnapshotStep(),
-                new BackupPkiStep(),
-                new RestorePkiStep(),
-                new PrepareControlPlaneStep(),
-                new UpdateKubernetesObjectsStep(),
-                new MarkControlPlaneStep(),
-                new RestoreStep(),
-                new StopApiServerStep(),
-                new StopEtcdStep(),
-                new PatchManifestStep(),
-                new SwitchDataDirectoryStep(),
-                new StartEtcdStep(),
-                new AddMemberStep(),
-                new PromoteMemberStep(),
-                new MoveLeaderStep(),
-                new RemoveMemberStep(),
-                new UpdateEtcdServersStep(),
-                new StageEtcdVersionStep(),
-                new EnableDowngradeStep(),
-                new UpgradeEtcdStep(),
-                new StageManifestsStep(),
-                new SwitchManifestsStep(),
-                new CompactStep(),
-                new DefragmentStep(),
-                new DisarmAlarmStep(),
-                new RestartEtcdStep(),
-                new RenewCertificatesStep(),
-                new AddEncryptionKeyStep(),
-                new UseEncryptionKeyStep(),
-                new ReencryptStep(),
-                new RetireEncryptionKeysStep(),
-                new RestartApiServerStep(),
-                new RestartStaticPodsStep(),
-                new VerifyKubeletsStep(),
-                new VerifyStep(),
-                new ReleaseLeaderLeasesStep(),
-                new StartApiServerStep(),
-                new PostRestoreCheckStep(),
-                new RestartKubeletStep(),
-                new RestoreDrillStep(),
-                new RecoverMemberDataStep(),
-                new ReplayStep());
+        var steps = new ArrayList<StepType<?>>();
+        for (var capability : CAPABILITIES) {
+            steps.addAll(capability.steps());
+        }
+        return List.copyOf(steps);
     }
 
     @Override
     public List<Class<?>> storedTypes() {
-        return List.of(ControlPlaneAction.class, ControlPlaneProbe.class, HostSideReplacement.class);
+        var types = new ArrayList<Class<?>>();
+        for (var capability : CAPABILITIES) {
+            types.addAll(capability.storedTypes());
+        }
+        return List.copyOf(types);
     }
 }

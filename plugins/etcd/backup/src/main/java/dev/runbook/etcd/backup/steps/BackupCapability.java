@@ -1,0 +1,13 @@
+package dev.runbook.etcd.backup.steps;
+
+import dev.runbook.api.step.StepType;
+import dev.runbook.etcd.cluster.Capability;
+import java.util.List;
+
+/** Saves snapshots and the hosts' files. */
+public final class BackupCapability implements Capability {
+    @Override
+    public List<StepType<?>> steps() {
+        return List.of(new SnapshotStep(), new BackupPkiStep());
+    }
+}
