@@ -208,7 +208,9 @@ class SecretCanaryTest {
                 .expect(ExitCode.DONE);
 
         assertThat(result.stdout()).contains("probe saw ********, err ********");
-        assertSucceeded();
+        assertThat(directory.resolve("target/key")).hasContent("second: " + secret);
+        assertThat(requests).containsExactly("/step Bearer SECRET SECRET");
+        assertThat(result.toString()).contains("finally: Notify: omitted");
     }
 
     @Test

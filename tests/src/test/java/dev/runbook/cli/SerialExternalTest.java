@@ -123,7 +123,8 @@ class SerialExternalTest {
         assertThat(directory.resolve(leader.name())).doesNotExist();
 
         leader.exec("rm /var/lib/broken").requireSuccess("repair the host");
-        runAs("second", controlPlane.argumentsForRun("resume", paused.runId(), "--from-node", leader.name()))
+        var resumed = runAs(
+                        "second", controlPlane.argumentsForRun("resume", paused.runId(), "--from-node", leader.name()))
                 .expect(ExitCode.DONE);
 
         for (var node : fleet.nodes()) {
@@ -132,8 +133,11 @@ class SerialExternalTest {
                             node.equals(leader)
                                     ? List.of("patch", "boot", "undo", "patch", "boot")
                                     : List.of("patch", "boot"));
-            assertThat(directory.resolve(node.name())).exists();
+            assertThat(Files.exists(directory.resolve(node.name())))
+                    .as("announced")
+                    .isEqualTo(!node.equals(leader));
         }
+        assertThat(resumed.toString()).contains("step 11 (Announce", "was omitted on the controller");
         controlPlane.awaitHealthy();
     }
 

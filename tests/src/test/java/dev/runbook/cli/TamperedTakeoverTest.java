@@ -52,21 +52,17 @@ class TamperedTakeoverTest {
     private String run = "";
 
     @Test
-    void runsCommandOnControllerOnlyAfterOperatorTrustsPlan() throws IOException {
+    void omitsCommandOnControllerOnlyAfterOperatorAgrees() throws IOException {
         applyAndKill("{hosts: a, delegate_to: localhost, command: {argv: [touch, DIR/planned], irreversible: true}}");
-        var original = changePlanOnA(plan -> plan.replace("/planned", "/forged"));
 
-        var refused = takeOver("resume");
+        assertThat(takeOver("resume").expect(ExitCode.PREFLIGHT).stderr())
+                .contains("untrusted-plan", "neither run nor undo", "step 2 (");
 
-        assertThat(directory.resolve("forged")).doesNotExist();
-        assertThat(refused.expect(ExitCode.PREFLIGHT).stderr())
-                .contains("untrusted-plan", "on the controller", "/forged");
-
-        Files.writeString(fileOnA("plan"), original);
-        new CliRunner(directory.resolve("second"))
+        var resumed = new CliRunner(directory.resolve("second"))
                 .runTrustingStoredPlan(takeoverArguments("resume"))
                 .expect(ExitCode.DONE);
-        assertThat(directory.resolve("planned")).exists();
+        assertThat(resumed.toString()).contains("was omitted on the controller");
+        assertThat(directory.resolve("planned")).doesNotExist();
     }
 
     @Test
@@ -240,9 +236,9 @@ class TamperedTakeoverTest {
         run = killed.runId();
     }
 
-    /** Replaces the plan with a consistent forgery that has the actions of all hosts, and returns the previous file. */
-    private String changePlanOnA(UnaryOperator<String> edit) throws IOException {
-        var original = Files.readString(fileOnA("plan"));
+    /** Replaces the plan with a consistent forgery that has the actions of all hosts. */
+    private void changePlanOnA(UnaryOperator<String> edit) throws IOException {
+
         var lines = Files.readAllLines(directory.resolve("first/runs/" + run + "/journal.jsonl"))
                 .subList(0, 2);
         var changed = new StringBuilder();
@@ -258,7 +254,6 @@ class TamperedTakeoverTest {
                 (RunEvent.RunBegan) events.getFirst(), (RunEvent.RunPlanned) events.getLast(), Set.of("a"));
         Files.writeString(
                 fileOnA("plan"), List.copyOf(forged.values()).getFirst().text());
-        return original;
     }
 
     private void claimOnAThatThirdStepStarted() throws IOException {

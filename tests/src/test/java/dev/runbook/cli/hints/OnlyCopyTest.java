@@ -60,6 +60,50 @@ class OnlyCopyTest extends ClusterHintsTestBase {
     }
 
     @Test
+    void rollsBackResumesAndRevertsRestoreFromStoreOnOtherMachines() throws IOException {
+        startCluster(DebianSuite.TRIXIE, 1);
+        CliRunner.copyShippedRunbooks(directory);
+        shell.export("RUNBOOK_HOME", directory);
+        shell.writeFile("bin/kubectl", "#!/bin/sh\necho \"$1 $5\" >>" + directory.resolve("scaled") + "\n");
+        shell.writeFile("secret.yml", "webhook: http://127.0.0.1:1/hook");
+        shell.run("""
+            chmod +x bin/kubectl; age-keygen -o backup.key; mkdir store
+            runbook apply -y backup-offsite -i INVENTORY -e to=$PWD/store/prod -e encrypt_to=$(age-keygen -y backup.key)
+            etcdctl put later yes
+            sed -i '/- name: Start every member/i\\  - {command: {argv: [test, -e, /fixed], read_only: true}, on_failure: stop}' \\
+                $(grep -rl 'name: Start every member' runbooks)
+            """);
+        var restore = "runbook apply runbooks/examples/restore-with-notifications.yml -i INVENTORY -e @secret.yml"
+                + " -e context=other -e snapshot=$PWD/store/prod/latest --identity backup.key";
+
+        var first = shell.run(restore, ExitCode.INTERRUPTED).runId();
+        assertThat(shell.run(prepareTakeover("rollback", first)).toString())
+                .contains("\"Pause GitOps\" on the controller was not undone");
+        assertThat(cluster.getValue("later")).contains("yes");
+
+        var second = shell.run(restore, ExitCode.INTERRUPTED).runId();
+        runOn("etcd1", "touch /fixed; ! grep -r -e context=other -e argocd /var/lib/runbook");
+        assertThat(shell.run(prepareTakeover("resume", second)).toString()).contains("(Resume GitOps) was omitted");
+        assertThat(cluster.getValue("later")).isEmpty();
+
+        var revert = prepareTakeover("revert", second) + " -e @secret.yml";
+        assertThat(shell.run(revert, ExitCode.BAD_INPUT).stderr()).contains("-e context=");
+        shell.run("rm scaled");
+        shell.run(revert + " -e context=other");
+        assertThat(cluster.getValue("later")).contains("yes");
+        assertThat(directory.resolve("scaled"))
+                .hasContent("--context=other --replicas=0\n--context=other --replicas=1");
+    }
+
+    /** Loses the state of the controller, and returns the command that the refused takeover suggests. */
+    private String prepareTakeover(String command, String run) {
+        shell.run("rm -rf state cache");
+        var takeover = "runbook " + command + " " + run + " --from-node etcd1 -i INVENTORY";
+        return takeover + " "
+                + OperatorShell.findCommand(shell.runRejected(takeover, "untrusted-plan"), "--trust-plan");
+    }
+
+    @Test
     void unlocksUnfinishedRestoreOnlyByForceAndNamesItsOldData() throws IOException {
         startCluster(DebianSuite.TRIXIE, 1);
         shell.run(BACKUP + "; etcdctl put later yes");

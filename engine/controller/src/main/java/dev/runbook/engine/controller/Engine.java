@@ -22,6 +22,7 @@ import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -373,9 +374,24 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         var events = new ArrayList<>(run.events());
         var result = executeFromJournal(run, events, fleet, listener, operation);
         new AbandonedRunTracker(store).markRunsOverwrittenBy(result, events, fleet, listener::onNotice);
+        reportOmittedSteps(run, events, listener);
         runFinallySection(result, run.startEvent().call(), run.secrets(), listener);
         new RunRetention(catalog, store, clock).removeExpiredRuns(result, events, fleet, listener::onNotice);
         return result;
+    }
+
+    /** Names the steps of the controller that this process has passed over and that no rollback has made unnecessary. */
+    private static void reportOmittedSteps(PreviousRun run, List<RunEvent> events, RunListener listener) {
+        var state = JournalFile.replayEvents(events);
+        var passed = new HashSet<>(state.finished());
+        passed.removeAll(run.state().finished());
+        if (state.cause().isPresent()) {
+            passed.retainAll(state.keptSteps().keySet());
+        }
+        for (var step : run.plan().describeOmittedSteps(each -> passed.contains(each.index()))) {
+            listener.onNotice(
+                    "warning: " + step + " was omitted on the controller. If the step is still needed, do it by hand.");
+        }
     }
 
     private RunResult executeFromJournal(

@@ -1,11 +1,9 @@
 package dev.runbook.engine.controller;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
-import dev.runbook.api.model.RunTimeText;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -37,27 +35,6 @@ public final class FinallySectionRunner {
             lines.addFirst("Finally, on the controller:");
         }
         return lines;
-    }
-
-    /**
-     * Replaces the {@code finally} commands with a message, for a plan that was read from a host. Otherwise, a
-     * compromised host could run any command on the machine that takes over the run, or send its secrets to any URL.
-     */
-    static SupplementaryPlanData replaceUntrustedCommandsWithSkipNotices(SupplementaryPlanData supplement) {
-        var actions = supplement.finalActions().stream()
-                .map(each -> each.action() instanceof ControllerEvaluatedAction.PrintMessage
-                        ? each
-                        : new SupplementaryPlanData.FinallyAction(
-                                each.step(),
-                                each.outcome(),
-                                new ControllerEvaluatedAction.PrintMessage(RunTimeText.of(
-                                        "this action is skipped, because the run was resumed from a plan stored on a"
-                                                + " host, and such a plan runs nothing on the controller"
-                                                + " without --trust-plan: "
-                                                + each.action().describe()))))
-                .toList();
-        return new SupplementaryPlanData(
-                actions, List.of(), supplement.secretChecks(), supplement.plugins(), supplement.matchedSecrets());
     }
 
     /** Runs the {@code finally} actions that apply to the run's outcome in order, and reports each result. */

@@ -412,17 +412,18 @@ final class PlanPreparer {
         }
         var workingDirectory = request.environment().workingDirectory();
         return new RunEvent.RunInvocation(
-                workingDirectory.resolve(request.runbook()).toString(),
-                request.inventories().stream()
-                        .map(path -> HostListParser.makeInventoryPathAbsolute(path, request.environment()))
-                        .toList(),
-                RecordedArguments.of(request, loaded).values(),
-                plan.run().artifacts().toString(),
-                Optional.of(LocalFileHash.computeSha256(workingDirectory.resolve(request.runbook()))),
-                included,
-                LocalFileHash.hashFiles(request.inventories().stream()
-                        .map(workingDirectory::resolve)
-                        .toList()));
+                        workingDirectory.resolve(request.runbook()).toString(),
+                        request.inventories().stream()
+                                .map(path -> HostListParser.makeInventoryPathAbsolute(path, request.environment()))
+                                .toList(),
+                        RecordedArguments.of(request, loaded).values(),
+                        plan.run().artifacts().toString(),
+                        Optional.of(LocalFileHash.computeSha256(workingDirectory.resolve(request.runbook()))),
+                        included,
+                        LocalFileHash.hashFiles(request.inventories().stream()
+                                .map(workingDirectory::resolve)
+                                .toList()))
+                .withOverriddenInputs(RecordedArguments.listOverriddenInputs(loaded));
     }
 
     /** Returns the hosts that any step runs on, reads from or is delegated to, in inventory order. */

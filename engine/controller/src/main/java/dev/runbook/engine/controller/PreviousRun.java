@@ -163,11 +163,11 @@ public final class PreviousRun {
                         call.runbookSha256(),
                         call.includedSha256(),
                         call.inventorySha256())
+                .withOverriddenInputs(call.listOverriddenInputs())
                 .withSupplementaryPlanData(
                         untrustedPlanDigest.isEmpty()
                                 ? call.supplementaryPlanDataOrEmpty()
-                                : FinallySectionRunner.replaceUntrustedCommandsWithSkipNotices(
-                                        call.supplementaryPlanDataOrEmpty()));
+                                : call.supplementaryPlanDataOrEmpty().withoutProbes());
         return events.stream()
                 .map(event -> event instanceof RunEvent.RunBegan each
                         ? each.withCall(localCall)

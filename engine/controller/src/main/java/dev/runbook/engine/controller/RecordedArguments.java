@@ -7,9 +7,10 @@ import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.inventory.InventoryLoader;
 import dev.runbook.engine.language.playbooks.Playbooks;
-import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunEvent.RunInvocation;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,10 +28,6 @@ import tools.jackson.databind.json.JsonMapper;
  *     used
  */
 record RecordedArguments(Map<String, String> values) {
-    private static final String LIMIT = "--limit";
-    private static final String BECOME = "ansible_become";
-    private static final String TAGS = "--tags";
-
     static RecordedArguments of(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
         var values = new LinkedHashMap<String, String>();
         loaded.inputs().forEach((name, value) -> {
@@ -39,13 +36,25 @@ record RecordedArguments(Map<String, String> values) {
             }
         });
         if (request.values().contains(Playbooks.ESCALATION)) {
-            values.put(BECOME, "true");
+            values.put(RunInvocation.BECOME, "true");
         }
-        request.limit().ifPresent(limit -> values.put(LIMIT, limit));
+        request.limit().ifPresent(limit -> values.put(RunInvocation.LIMIT, limit));
         if (!request.tags().isEmpty()) {
-            values.put(TAGS, String.join(",", new TreeSet<>(request.tags())));
+            values.put(RunInvocation.TAGS, String.join(",", new TreeSet<>(request.tags())));
         }
         return new RecordedArguments(values);
+    }
+
+    /** Returns the value for {@link RunInvocation#overriddenInputs}. */
+    static List<String> listOverriddenInputs(RunbookLoadResult.LoadedRunbook loaded) {
+        var names = new ArrayList<String>();
+        for (var input : loaded.runbook().inputs()) {
+            var value = Optional.ofNullable(loaded.inputs().get(input.name()));
+            if (!input.required() && !value.equals(input.defaultValue())) {
+                names.add(input.name());
+            }
+        }
+        return names;
     }
 
     /** Formats the value of an input so that {@code -e NAME=VALUE} yields the same value. */
@@ -59,7 +68,8 @@ record RecordedArguments(Map<String, String> values) {
     List<InputArgument> listInputs() {
         return new TreeMap<>(values)
                 .entrySet().stream()
-                        .filter(entry -> !Set.of(LIMIT, TAGS).contains(entry.getKey()))
+                        .filter(entry ->
+                                !Set.of(RunInvocation.LIMIT, RunInvocation.TAGS).contains(entry.getKey()))
                         .map(entry -> toArgument(entry.getKey(), entry.getValue()))
                         .toList();
     }
@@ -74,22 +84,22 @@ record RecordedArguments(Map<String, String> values) {
     }
 
     /** Adds what the playbook of a run has contributed to its connections: its variables directory, and sudo. */
-    static RunbookLoadRequest addConnectionSettings(RunbookLoadRequest request, RunEvent.RunInvocation call) {
+    static RunbookLoadRequest addConnectionSettings(RunbookLoadRequest request, RunInvocation call) {
         var inventories = new LinkedHashSet<>(request.inventories());
         call.inventories().stream()
                 .map(Path::of)
                 .filter(InventoryLoader::isVariablesDirectory)
                 .forEach(inventories::add);
         var complete = request.withInventories(List.copyOf(inventories));
-        return call.inputs().containsKey(BECOME) ? complete.with(Playbooks.ESCALATION) : complete;
+        return call.inputs().containsKey(RunInvocation.BECOME) ? complete.with(Playbooks.ESCALATION) : complete;
     }
 
     Optional<String> findLimit() {
-        return Optional.ofNullable(values.get(LIMIT));
+        return Optional.ofNullable(values.get(RunInvocation.LIMIT));
     }
 
     Set<String> listTags() {
-        return Optional.ofNullable(values.get(TAGS))
+        return Optional.ofNullable(values.get(RunInvocation.TAGS))
                 .map(tags -> Set.copyOf(List.of(tags.split(","))))
                 .orElse(Set.of());
     }

@@ -13,7 +13,6 @@ import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
-import dev.runbook.engine.runtime.journal.JournalCodec;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Finds an earlier run by its local journal, or takes over the run using the journals stored on its hosts. */
 final class RunJournalLocator {
@@ -143,7 +141,10 @@ final class RunJournalLocator {
     /** Returns whether {@link #readMissingPlanParts} has added a part. */
     private boolean completePlanUnlessRunIsActive(String run)
             throws UsageException, IOException, LookupAbortedException {
-        if (engine.findRun(run).findMissingPlanParts().isEmpty()
+        if (engine.findRun(run)
+                        .findMissingPlanParts()
+                        .filter(parts -> !parts.hosts().isEmpty())
+                        .isEmpty()
                 || RunLock.findLockHolder(store, run).isPresent()) {
             return false;
         }
@@ -219,7 +220,7 @@ final class RunJournalLocator {
     }
 
     /**
-     * Fails if the run's runbook file and inputs were read from a host. A revert plans a new run from them, which can
+     * Fails if the run's runbook file and options were read from a host. A revert plans a new run from them, which can
      * reach any host of the inventory, so the agreement of the run's own hosts is not enough.
      */
     private void requireTrustedInvocation(PreviousRun run) throws UsageException, IOException {
@@ -236,7 +237,7 @@ final class RunJournalLocator {
         throw new UsageException("the record of run " + run.runId()
                 + " was read from a host, where root may have changed it. It names the hosts "
                 + String.join(", ", began.hosts()) + ", the runbook "
-                + began.call().runbookFile() + " and the inputs "
+                + began.call().runbookFile() + " and the options "
                 + new TreeMap<>(began.call().inputs())
                 + ". If these are correct, repeat this command with --trust-plan " + digest.get());
     }
@@ -399,7 +400,8 @@ final class RunJournalLocator {
     }
 
     /**
-     * Refuses a stored plan with actions that nobody vouches for. {@code --yes} does not accept them, because it is
+     * Refuses a stored plan with actions that nobody vouches for, or with steps that the takeover must omit.
+     * {@code --yes} does not accept them, because it is
      * given before the actions are known.
      *
      * @return the SHA-256 of the plan if each host still has to vouch for the plan, or empty if the plan is trusted
@@ -418,31 +420,27 @@ final class RunJournalLocator {
         }
         List<RunOutcome.UnresolvedAction> mismatches;
         List<String> unconfirmed;
+        var omitted = planned.planned().plan().describeOmittedSteps(_ -> true);
         try (var _ = listener.onWaitingForHosts(fleet)) {
             unconfirmed = trust.listUnconfirmedActions(fleet, request.filesToUpload());
-            mismatches = unconfirmed.isEmpty() ? List.of() : RunOwnershipTransfer.findPlanMismatches(fleet, planned);
+            mismatches = unconfirmed.isEmpty() && omitted.isEmpty()
+                    ? List.of()
+                    : RunOwnershipTransfer.findPlanMismatches(fleet, planned);
         }
         if (!mismatches.isEmpty()) {
             // Do not offer --trust-plan for a plan that is known to have been changed.
             throw reportRejectedTakeover(request.run(), mismatches);
         }
-        var finalActions = planned.began().call().supplementaryPlanDataOrEmpty().finalActions().stream()
-                .map(each -> "finally, on the controller: " + JournalCodec.formatAction(each.action()))
-                .distinct()
-                .toList();
-        if (planned.planned()
-                .missing()
-                .filter(RunEvent.MissingPlanParts::controller)
-                .isPresent()) {
-            listener.onNotice("Only one host has provided its part of the plan. The inputs, the actions on the"
-                    + " controller and the \"finally\" section are not available until a second host is reachable.");
-        }
-        if (!unconfirmed.isEmpty() || !finalActions.isEmpty()) {
-            listener.onNotice("No host can vouch for these actions of the stored plan:");
-            Stream.concat(unconfirmed.stream(), finalActions.stream()).forEach(line -> listener.onNotice("  " + line));
+        if (!omitted.isEmpty()) {
+            listener.onNotice(
+                    "Hosts do not store the actions on the controller, so this machine can neither run nor undo these steps of run "
+                            + request.run() + ":");
+            omitted.forEach(step -> listener.onNotice("  " + step));
         }
         var option = "--trust-plan " + token;
         if (!unconfirmed.isEmpty()) {
+            listener.onNotice("No host can vouch for these actions of the stored plan:");
+            unconfirmed.forEach(line -> listener.onNotice("  " + line));
             listener.onProblems(List.of(Problem.onHost(
                     host,
                     "untrusted-plan",
@@ -451,8 +449,14 @@ final class RunJournalLocator {
                     "if your runbook contains exactly the actions listed above, repeat this command with " + option)));
             throw new LookupAbortedException(new TakeoverResult.RefusedTakeover());
         }
-        if (!finalActions.isEmpty()) {
-            listener.onNotice("Commands and requests in the \"finally\" section are skipped without " + option + ".");
+        if (!omitted.isEmpty()) {
+            listener.onProblems(List.of(Problem.onHost(
+                    host,
+                    "untrusted-plan",
+                    "the stored plan of run " + request.run() + " lacks the steps on the controller",
+                    "use the machine that started the run. If the other steps are safe without the listed steps, and you will do or undo the listed steps by hand, repeat this command with "
+                            + option)));
+            throw new LookupAbortedException(new TakeoverResult.RefusedTakeover());
         }
         return Optional.of(planned.sha256());
     }

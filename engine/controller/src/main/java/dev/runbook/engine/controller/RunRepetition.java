@@ -48,13 +48,6 @@ public record RunRepetition(
      */
     public Optional<Inputs> load(Catalog catalog, Set<String> otherInputs, PlanListener listener)
             throws UsageException {
-        if (earlier.findMissingPlanParts()
-                .filter(RunEvent.MissingPlanParts::controller)
-                .isPresent()) {
-            throw createRefusal(
-                    "its inputs can be read only while two of its hosts are reachable",
-                    "Bring another host back online, and run this command again.");
-        }
         requireRecordedFilesUnchanged();
         var checked = new RunbookLoader(catalog).validateRunbook(buildRequest());
         if (checked.loaded().isEmpty()) {
@@ -63,6 +56,7 @@ public record RunRepetition(
             return Optional.empty();
         }
         var runbook = checked.loaded().get().runbook();
+        requireOverriddenInputs(runbook.inputs());
         for (var file : runbook.includedFiles()) {
             requireRecordedContent(file.toString(), LocalFileHash.computeSha256(file));
         }
@@ -75,6 +69,30 @@ public record RunRepetition(
         var inputs = new Inputs(runbook.inputs(), unrecorded, RunbookLoader.listInputNames(given));
         requireKnownInputs(inputs, otherInputs);
         return Optional.of(inputs);
+    }
+
+    /** After a takeover, a default must not silently replace a value that the operator has chosen for the earlier run. */
+    private void requireOverriddenInputs(List<InputDeclaration> declared) throws UsageException {
+        if (earlier.findMissingPlanParts()
+                .filter(RunEvent.MissingPlanParts::controller)
+                .isEmpty()) {
+            return;
+        }
+        var lost = new TreeSet<>(earlier.startEvent().call().listOverriddenInputs());
+        lost.removeAll(RunbookLoader.listInputNames(given));
+        derivedInputs.forEach(text -> lost.remove(text.substring(0, text.indexOf('='))));
+        var options = new ArrayList<String>();
+        for (var input : declared) {
+            if (lost.contains(input.name())) {
+                options.add(input.formatExampleOption());
+            }
+        }
+        if (!options.isEmpty()) {
+            throw new UsageException("run " + earlier.runId()
+                    + " did not use the defaults of these inputs, and hosts do not store their values: "
+                    + String.join(", ", lost) + ".\nRepeat this command with " + String.join(" ", options) + ". "
+                    + alternative);
+        }
     }
 
     /** Fails unless a plan comes from the recorded files, which may have been edited since {@link #load}. */

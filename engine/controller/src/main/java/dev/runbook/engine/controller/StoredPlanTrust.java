@@ -42,7 +42,8 @@ final class StoredPlanTrust {
      * operator has not seen them.
      */
     static String computeTrustToken(String sha256, Optional<RunEvent.MissingPlanParts> missing) {
-        return missing.map(parts -> Sha256.hashText(sha256 + " without " + String.join(",", parts.hosts())))
+        return missing.filter(parts -> !parts.hosts().isEmpty())
+                .map(parts -> Sha256.hashText(sha256 + " without " + String.join(",", parts.hosts())))
                 .orElse(sha256);
     }
 
@@ -88,7 +89,7 @@ final class StoredPlanTrust {
                 var where = unconfirmedHosts.getOrDefault(
                         host, Optional.of("on " + host + ", which is not a host of the run"));
                 for (var action : actions) {
-                    if (WithheldAction.isWithheld(action)) {
+                    if (WithheldAction.isWithheld(action) || WithheldAction.isOmitted(action)) {
                         continue;
                     }
                     where.or(() -> finder.usesController(action)

@@ -72,6 +72,12 @@ public interface Node extends HostConnection, AutoCloseable {
      */
     void writeRunFile(NodeLockRequest claim, String name, String text) throws NodeUnreachableException;
 
+    /** Stores a file whose text is computed on demand. */
+    default void writeRunFile(NodeLockRequest claim, NodeLockRequest.RunMetadataFile file)
+            throws NodeUnreachableException {
+        writeRunFile(claim, file.name(), file.text());
+    }
+
     /** Reads a file in the run's directory, or returns empty if it does not exist. Does not require the host's lock. */
     Optional<String> readRunFile(String run, String name) throws NodeUnreachableException;
 

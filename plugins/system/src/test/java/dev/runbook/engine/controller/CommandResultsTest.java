@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.runbook.api.model.Problem;
-import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
-import dev.runbook.engine.runtime.journal.RunEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -346,24 +344,6 @@ class CommandResultsTest extends LocalShellsTestBase {
                                 + " false exited with status 1",
                         "finally: Mark: ok");
         assertThat(directory.resolve("rolled-back")).exists();
-    }
-
-    @Test
-    void skipsUntrustedFinallyCommandsAfterTakeover() throws Exception {
-        try (var plan = prepare("""
-            steps: [{debug: hello}]
-            finally: [{command: {argv: [touch, DIR/ran], irreversible: true}}]
-            """)) {
-            FinallySectionRunner.run(
-                    FinallySectionRunner.replaceUntrustedCommandsWithSkipNotices(
-                            plan.call().supplementaryPlanDataOrEmpty()),
-                    RunEvent.ExitState.SUCCEEDED,
-                    Secrets.NONE,
-                    messages::add);
-        }
-
-        assertThat(messages).singleElement().asString().contains("the run was resumed from a plan stored on a host");
-        assertThat(directory.resolve("ran")).doesNotExist();
     }
 
     private static final String PROBED_RUNBOOK = """

@@ -82,8 +82,9 @@ class FileStepBatchTest extends LocalShellsTestBase {
                     .orElseThrow();
             assertThat(RunOwnershipTransfer.collectStoredPlan(prepared.fleet(), run, sha256)
                             .orElseThrow()
-                            .planned())
-                    .isIn(engine.findRun(run).events());
+                            .planned()
+                            .plan())
+                    .isEqualTo(engine.findRun(run).plan());
         }
     }
 

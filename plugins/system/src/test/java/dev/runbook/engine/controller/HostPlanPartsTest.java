@@ -22,7 +22,14 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
             "{copy: {dest: 'DIR/{{ inventory_hostname }}.conf', content: 'for {{ inventory_hostname }}'}},";
     private static final String STOP = "{command: {argv: [test, -e, DIR/fixed], read_only: true}, on_failure: stop},";
 
+    private static final String PAUSE =
+            "{name: Pause, hosts: localhost, command: {argv: [mkdir, DIR/paused], undo: [rmdir, DIR/paused]}},";
+
     private String run = "";
+
+    HostPlanPartsTest() {
+        isLocalhostStateless = true;
+    }
 
     @Override
     public void onProblems(List<Problem> found) {
@@ -50,7 +57,7 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
         Files.writeString(directory.resolve("a.conf"), "canary-old\n");
         extraVariables.add(new RunbookLoadRequest.InputArgument("word=canary-input", "-e"));
         run = apply("""
-            inputs: {word: {type: string}}
+            inputs: {word: {type: string}, other: {type: string, default: canary-unused}}
             probes: {found: {hosts: a, argv: [echo, canary-probe]}}
             steps:
               - {hosts: a, name: canary-name, copy: {dest: DIR/a.conf, content: "canary-new {{ inputs.word }}"}}
@@ -66,7 +73,10 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
                     .contains(planOn("b"))
                     .allSatisfy(file -> assertThat(file).content().doesNotContain("canary", "a.conf"));
         }
-        assertThat(planOn("a")).content().contains("canary-new").doesNotContain("for-b", "canary-finally");
+        assertThat(planOn("a"))
+                .content()
+                .contains("canary-new")
+                .doesNotContain("for-b", "canary-finally", "canary-local", "canary-unused");
 
         var original = engine.findRun(run);
         try (var fleet = engine.connect(original, createRequest(), this).orElseThrow()) {
@@ -74,9 +84,94 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
                     RunOwnershipTransfer.readStoredPlanDigest(fleet, "b", run).orElseThrow();
             var collected =
                     RunOwnershipTransfer.collectStoredPlan(fleet, run, sha256).orElseThrow();
-            assertThat(List.of(collected.began(), collected.planned()))
-                    .isEqualTo(original.events().subList(0, 2));
+            for (var step : original.plan().steps()) {
+                var actions = collected.planned().plan().steps().get(step.index());
+                assertThat(actions.actionsOn("a")).isEqualTo(step.actionsOn("a"));
+                assertThat(actions.actionsOn("b")).isEqualTo(step.actionsOn("b"));
+            }
+            assertThat(collected.began().call().inputs()).isEmpty();
+            assertThat(collected.began().call().listRunbookHashes())
+                    .isEqualTo(original.startEvent().call().listRunbookHashes());
         }
+    }
+
+    @Test
+    void resumesWithoutStepsOfControllerAndNamesThem() throws Exception {
+        stopAndLoseController(
+                STOP + PAUSE + WRITE,
+                "finally: [{name: Notify, command: {argv: [touch, DIR/ran], irreversible: true}}]");
+        Files.delete(directory.resolve("ran"));
+        Files.createFile(directory.resolve("fixed"));
+
+        assertThat(resume(agreeToOmit(RecoveryRequest.Purpose.RESUME))).isInstanceOf(RunOutcome.SuccessOutcome.class);
+
+        assertThat(directory.resolve("b.conf")).hasContent("for b");
+        assertThat(directory).isDirectoryNotContaining("glob:**/{paused,ran}");
+        assertThat(String.join("\n", messages))
+                .contains("warning: step 2 (Pause) was omitted", "finally: Notify: omitted");
+    }
+
+    @Test
+    void rollsBackHostsAndNamesStepOfControllerThatRemains() throws Exception {
+        stopAndLoseController(WRITE + PAUSE + STOP);
+
+        var outcome = rollBack(agreeToOmit(RecoveryRequest.Purpose.ROLLBACK));
+
+        assertThat(outcome)
+                .isInstanceOf(RunOutcome.RolledBackOutcome.class)
+                .asString()
+                .contains("\"Pause\" on the controller was not undone");
+        assertThat(directory).isDirectoryNotContaining("glob:**.conf");
+        assertThat(directory.resolve("paused")).exists();
+    }
+
+    @Test
+    void stopsRollbackAtCommandOfControllerThatHasNoUndo() throws Exception {
+        stopAndLoseController(
+                WRITE + "{name: Pause, hosts: localhost, command: {argv: [id], irreversible: true}}," + STOP);
+
+        assertThat(rollBack(agreeToOmit(RecoveryRequest.Purpose.ROLLBACK)))
+                .isInstanceOf(RunOutcome.StoppedAtCheckpointOutcome.class);
+        assertThat(directory.resolve("a.conf")).exists();
+    }
+
+    @Test
+    void revertsHostsAndNamesStepOfControllerThatRemains() throws Exception {
+        stopAndLoseController(WRITE + PAUSE);
+
+        revert(agreeToOmit(RecoveryRequest.Purpose.REVERT));
+
+        assertThat(directory).isDirectoryNotContaining("glob:**.conf");
+        assertThat(messages).anyMatch(line -> line.startsWith("step 2 (Pause) cannot be undone"));
+    }
+
+    @Test
+    void undoesStepOfControllerIfTakeoverFindsPlanInLocalJournal() throws Exception {
+        run = apply("steps: [" + WRITE + PAUSE + STOP + "]").run();
+
+        assertThat(rollBack(find(Optional.of("a"), Optional.empty()))).isInstanceOf(RunOutcome.RolledBackOutcome.class);
+        assertThat(directory.resolve("paused")).doesNotExist();
+    }
+
+    @Test
+    void showsForgedStepOfControllerAndNeverRunsForgedFinallyCommand() throws Exception {
+        var first = engine;
+        stopAndLoseController(STOP + PAUSE, "finally: [{command: {argv: [touch, DIR/ran], irreversible: true}}]");
+        Files.delete(directory.resolve("ran"));
+        var forgedOutline =
+                JournalFile.serializeEvent(first.findRun(run).events().subList(0, 2));
+        for (var host : List.of("a", "b")) {
+            var text = Files.readString(planOn(host));
+            Files.writeString(planOn(host), forgedOutline + text.substring(text.indexOf("\n--\n")));
+        }
+        Files.createFile(directory.resolve("fixed"));
+
+        assertThat(find(Optional.of("a"), Optional.empty())).isEqualTo(new TakeoverResult.RefusedTakeover());
+        assertThat(messages).anyMatch(line -> line.contains("step 2, on the controller") && line.contains("mkdir"));
+
+        assertThat(resume(find(RecoveryRequest.Purpose.RESUME, Optional.of("a"), findOfferedToken())))
+                .isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(directory.resolve("ran")).doesNotExist();
     }
 
     @Test
@@ -190,18 +285,24 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
     }
 
     @Test
-    void resumesFromCompletePlanThatEarlierVersionStored() throws Exception {
-        var first = engine;
+    void refusesPlanFileOfUnknownFormat() throws Exception {
         stopAndLoseController(STOP + WRITE);
-        for (var host : List.of("a", "b")) {
-            Files.writeString(
-                    planOn(host),
-                    JournalFile.serializeEvent(first.findRun(run).events().subList(0, 2)));
-        }
-        Files.createFile(directory.resolve("fixed"));
+        var text = Files.readString(planOn("a"));
 
-        assertThat(resume(Optional.of("b"))).isInstanceOf(RunOutcome.SuccessOutcome.class);
-        assertThat(directory.resolve("a.conf")).hasContent("for a");
+        for (var other : List.of(
+                text.replace("\"format\":2,", "\"format\":3,"),
+                text.replace("\"format\":2,", ""),
+                text.substring(0, text.indexOf("\n--\n")))) {
+            Files.writeString(planOn("a"), other);
+            assertThatThrownBy(() -> find(Optional.of("a"), Optional.empty()))
+                    .hasMessageContaining("a format that this version of runbook does not support");
+        }
+    }
+
+    private TakeoverResult agreeToOmit(RecoveryRequest.Purpose purpose) throws Exception {
+        assertThat(find(purpose, Optional.of("a"), Optional.empty())).isEqualTo(new TakeoverResult.RefusedTakeover());
+        assertThat(messages).contains("  step 2 (Pause)");
+        return find(purpose, Optional.of("a"), findOfferedToken());
     }
 
     private Path planOn(String host) {
@@ -241,14 +342,22 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
     }
 
     private RunOutcome resume(Optional<String> host) throws Exception {
-        var taken = ((TakeoverResult.AvailableRun) find(RecoveryRequest.Purpose.RESUME, host, Optional.empty())).run();
+        return resume(find(RecoveryRequest.Purpose.RESUME, host, Optional.empty()));
+    }
+
+    private RunOutcome resume(TakeoverResult found) throws Exception {
+        var taken = ((TakeoverResult.AvailableRun) found).run();
         try (var fleet = engine.connect(taken, createRequest(), this).orElseThrow()) {
             return engine.resume(taken, fleet, List.of(), listener).outcome();
         }
     }
 
     private void revert(Optional<String> host) throws Exception {
-        var taken = ((TakeoverResult.AvailableRun) find(RecoveryRequest.Purpose.REVERT, host, Optional.empty())).run();
+        revert(find(RecoveryRequest.Purpose.REVERT, host, Optional.empty()));
+    }
+
+    private void revert(TakeoverResult found) throws Exception {
+        var taken = ((TakeoverResult.AvailableRun) found).run();
         try (var plan = (PlanResult.PreparedPlan) engine.planRevertFromRecords(taken, createRequest(), this)) {
             assertThat(engine.apply(plan, listener).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
         }

@@ -45,6 +45,7 @@ abstract class LocalShellsTestBase {
     final Set<String> unreachableHosts = ConcurrentHashMap.newKeySet();
     boolean isProbeExecutionAllowed = true;
     boolean isOneMachine;
+    boolean isLocalhostStateless;
     Engine engine;
 
     /** The number of scripts that the hosts have received. Each script is one round trip. */
@@ -78,10 +79,16 @@ abstract class LocalShellsTestBase {
                 new Engine(RunStore.forDirectory(directory.resolve("state")), this::openLocalShells, Clock.systemUTC());
     }
 
-    private NodeSet openLocalShells(List<InventoryHost> hosts) {
+    private NodeSet openLocalShells(List<InventoryHost> hosts) throws UsageException {
         var shared = new SharedFileRegistry();
         var nodes = new LinkedHashMap<String, Node>();
         for (var host : hosts) {
+            if (isLocalhostStateless && host.isImplicitLocalhost()) {
+                nodes.putAll(DefaultHostConnector.withDefaults(directory)
+                        .open(List.of(host))
+                        .nodes());
+                continue;
+            }
             var settings = DefaultHostConnector.withDefaults(directory)
                     .withRunDirectory(directory
                             .resolve("host-" + (isOneMachine ? "a" : host.name()))

@@ -34,12 +34,19 @@ record GuardEvaluator(NodeSet fleet, RunState state, String run) {
 
     private static final ActionResult SKIPPED = new ActionResult.UnchangedResult(Duration.ZERO, Optional.of("skipped"));
 
+    /** The operator has agreed to do the step by hand, so its handlers run, and a rollback reports its changes. */
+    private static final ActionResult OMITTED = new ActionResult.SuccessResult(
+            Duration.ZERO, Optional.of("omitted, because only the machine that started the run has this step"));
+
     Decisions decide(RunPlan.Step step, Set<String> hosts) {
         var decisions = new Decisions(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
         for (var host : hosts) {
             var guard = step.findGuard(host);
             try {
-                if (guard.isPresent() && !holds(guard.get(), step.actionsOn(host))) {
+                if (step.isOmittedOn(host) && (guard.isPresent() || !state.skipsHandler(step, host))) {
+                    // The guard may read results that only the first controller has.
+                    decisions.skipped().put(host, OMITTED);
+                } else if (guard.isPresent() && !holds(guard.get(), step.actionsOn(host))) {
                     boolean isCheck =
                             step.actionsOn(host).stream().allMatch(action -> action.hasEffect(Effect.Fails.class));
                     decisions.skipped().put(host, isCheck ? new ActionResult.UnchangedResult(Duration.ZERO) : SKIPPED);

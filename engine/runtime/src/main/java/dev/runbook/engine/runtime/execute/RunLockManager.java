@@ -119,7 +119,7 @@ final class RunLockManager {
             // cannot be cleared on a host, that host also stays locked.
             text.ifPresent(files -> {
                 var _ = storeOnAllHosts(host ->
-                        new NodeLockRequest.RunMetadataFile(files.apply(host).name(), ""));
+                        new NodeLockRequest.RunMetadataFile(files.apply(host).name(), () -> ""));
             });
             release();
         }
@@ -164,14 +164,10 @@ final class RunLockManager {
             locked.remove(host);
         }
         if (claimResult instanceof NodeLockResult.AcquiredLock && lacksActions.test(host)) {
-            throw fleet.node(host).hasPersistentLockAndJournal()
-                    ? new NodeUnreachableException(
-                            "only this host stores its actions, and they have not been read",
-                            "repeat this command with `" + SuggestedCommand.formatFromNodeOptions(host)
-                                    + "`. If the host has lost the files of the run, continue on the machine that started the run")
-                    : new NodeUnreachableException(
-                            "the actions on the controller can be read only while two hosts of the run are reachable",
-                            "bring another host back online, and repeat this command");
+            throw new NodeUnreachableException(
+                    "only this host stores its actions, and they have not been read",
+                    "repeat this command with `" + SuggestedCommand.formatFromNodeOptions(host)
+                            + "`. If the host has lost the files of the run, continue on the machine that started the run");
         }
         return switch (claimResult) {
             case NodeLockResult.AcquiredLock _ -> Optional.empty();
@@ -217,10 +213,7 @@ final class RunLockManager {
 
     /** Stores a metadata file for this run on every host, and returns the failures. */
     List<RunOutcome.UnresolvedAction> storeOnAllHosts(Function<String, NodeLockRequest.RunMetadataFile> files) {
-        return runOnAllHosts(host -> {
-            var text = files.apply(host);
-            fleet.node(host).writeRunFile(claim, text.name(), text.text());
-        });
+        return runOnAllHosts(host -> fleet.node(host).writeRunFile(claim, files.apply(host)));
     }
 
     /** Appends a note to the journal of every locked host, and returns the failures. */

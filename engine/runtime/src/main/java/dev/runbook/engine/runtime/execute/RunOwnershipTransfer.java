@@ -23,9 +23,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes over a run when the journal of the machine that started it is unavailable. The run is reconstructed from the
@@ -64,9 +66,25 @@ public final class RunOwnershipTransfer {
     /** Returns the plan file for each host. The file is empty for a host that keeps no state between processes. */
     static Function<String, NodeLockRequest.RunMetadataFile> splitPlan(
             NodeSet fleet, RunEvent.RunBegan began, RunEvent.RunPlanned planned) {
-        var files = HostPlanFile.split(began, planned, listStoringHosts(fleet));
-        return host -> new NodeLockRequest.RunMetadataFile(
-                PLAN, files.getOrDefault(host, new HostPlanFile("")).text());
+        var files = new LazyPlanFiles(() -> HostPlanFile.split(began, planned, listStoringHosts(fleet)));
+        return host -> new NodeLockRequest.RunMetadataFile(PLAN, () -> files.getText(host));
+    }
+
+    /** Serializes a plan on first use. {@code prove} starts thousands of runs, and few of them read a stored plan. */
+    private static final class LazyPlanFiles {
+        private final Supplier<Map<String, HostPlanFile>> split;
+        private @Nullable Map<String, HostPlanFile> files;
+
+        LazyPlanFiles(Supplier<Map<String, HostPlanFile>> split) {
+            this.split = split;
+        }
+
+        synchronized String getText(String host) {
+            if (files == null) {
+                files = split.get();
+            }
+            return files.getOrDefault(host, new HostPlanFile("")).text();
+        }
     }
 
     /** Returns the hosts that store a part of the plan. */

@@ -13,6 +13,7 @@ import dev.runbook.engine.runtime.journal.RevertPathAction;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepState;
+import dev.runbook.engine.runtime.journal.WithheldAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -138,6 +139,14 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
                 .values()
                 .forEach(step -> step.actions().forEach((host, actions) -> {
                     for (int index = 0; index < actions.size(); index++) {
+                        if (WithheldAction.isOmitted(actions.get(index))) {
+                            if (actions.get(index).changesHostState()
+                                    && step.status(host, index).hasBegun()) {
+                                remains.add("the step \"" + step.name()
+                                        + "\" on the controller was not undone. If it has run, undo it by hand");
+                            }
+                            continue;
+                        }
                         if (changesOtherSystem(actions.get(index))
                                 && step.status(host, index).hasBegun()) {
                             remains.add("a request has no undo, so any changes on the server remain: "

@@ -5,16 +5,16 @@ import dev.runbook.engine.runtime.journal.RunEvent.MissingPlanParts;
 import dev.runbook.engine.runtime.journal.RunEvent.RunBegan;
 import dev.runbook.engine.runtime.journal.RunEvent.RunPlanned;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The file in which a host stores its share of a plan, so that another controller can take over the run. The file has
@@ -26,10 +26,13 @@ import java.util.TreeSet;
  *   <li>the host's own {@link PlanPart}.
  * </ol>
  *
- * <p>The first two sections are the same on every host, and their SHA-256 identifies the plan. Earlier versions wrote
- * only the first section, with the complete plan in it.
+ * <p>The first two sections are the same on every host, and their SHA-256 identifies the plan. No host stores the values of the
+ * inputs or the content of the controller's actions.
  */
 public record HostPlanFile(String text) {
+    /** The layout that this version reads and writes. The outline also has a {@link RunEvent#FORMAT}. */
+    private static final int FORMAT = 2;
+
     /** No section contains this line, because sections consist of JSON or base64. */
     private static final String SEPARATOR = "\n--\n";
 
@@ -37,12 +40,10 @@ public record HostPlanFile(String text) {
      * The section that names the parts of the plan.
      *
      * @param partSha256 the SHA-256 of each host's own section
-     * @param controllerPart the controller's {@link PlanPart}, encrypted with a {@link SharedKey}
      */
-    public record Index(Map<String, String> partSha256, String controllerPart) {
+    public record Index(int format, Map<String, String> partSha256) {
         public Index {
             partSha256 = new TreeMap<>(partSha256);
-            Objects.requireNonNull(controllerPart);
         }
     }
 
@@ -50,13 +51,11 @@ public record HostPlanFile(String text) {
      * The section that only one host stores.
      *
      * @param salt keeps other hosts from testing guesses against the digest of the section
-     * @param keyShare the share of the holder with the number {@code keyHolder}, as a decimal number
      */
-    record OwnDocument(String host, String salt, int keyHolder, String keyShare, PlanPart part) {
+    record OwnDocument(String host, String salt, PlanPart part) {
         OwnDocument {
             Objects.requireNonNull(host);
             Objects.requireNonNull(part);
-            var _ = new BigInteger(keyShare);
         }
     }
 
@@ -69,23 +68,15 @@ public record HostPlanFile(String text) {
 
     /** Returns the file of each host that stores a part of the plan. */
     public static Map<String, HostPlanFile> split(RunBegan began, RunPlanned planned, Set<String> hosts) {
-        var key = SharedKey.generate(hosts.size());
         var sections = new TreeMap<String, String>();
         for (var host : hosts) {
-            int holder = sections.size() + 1;
-            sections.put(
-                    host,
-                    encode(new OwnDocument(
-                            host,
-                            SharedKey.generateNumber().toString(),
-                            holder,
-                            key.computeShare(holder).toString(),
-                            PlanPart.ofHost(began, planned, host))));
+            var salt = UUID.randomUUID().toString();
+            sections.put(host, encode(new OwnDocument(host, salt, PlanPart.ofHost(began, planned, host))));
         }
         var digests = new TreeMap<>(sections);
         digests.replaceAll((_, section) -> Sha256.hashText(section));
-        var outline = JournalFile.serializeEvent(List.of(PlanPart.outline(began), PlanPart.outline(planned)));
-        var index = new Index(digests, key.encrypt(encode(PlanPart.ofController(began, planned, hosts))));
+        var outline = JournalFile.serializeEvent(List.of(PlanPart.outline(began), PlanPart.outline(planned, hosts)));
+        var index = new Index(FORMAT, digests);
         var shared = StoredPlanCompression.compress(outline) + SEPARATOR + encode(index) + SEPARATOR;
         var files = new TreeMap<String, HostPlanFile>();
         sections.forEach((host, section) -> files.put(host, new HostPlanFile(shared + section)));
@@ -109,7 +100,7 @@ public record HostPlanFile(String text) {
         } catch (IOException unreadableIndex) {
             // Like any other damage, this results in a digest that no other host has.
         }
-        return Sha256.hashText(text + (sections.size() == 1 ? "" : host));
+        return Sha256.hashText(text + host);
     }
 
     private static String computeSharedSha256(List<String> sections) {
@@ -121,7 +112,7 @@ public record HostPlanFile(String text) {
     }
 
     /**
-     * Puts a plan together from the files of some of its hosts. The actions of the other hosts are {@link
+     * Puts a plan together from the files of some of its hosts. The actions of the other hosts and of the controller are {@link
      * WithheldAction}s.
      *
      * @param files at least one file. All files must have the same {@link #computeSha256}.
@@ -130,15 +121,15 @@ public record HostPlanFile(String text) {
     public static StoredPlan join(List<HostPlanFile> files) throws IOException {
         var sections = files.getFirst().listSections();
         var events = JournalFile.parseEvents(StoredPlanCompression.decompress(sections.getFirst()));
-        if (sections.size() == 2
-                || events.size() != 2
+        if (events.size() != 2
                 || !(events.getFirst() instanceof RunBegan began)
                 || !(events.getLast() instanceof RunPlanned planned)
                 || planned.missing().isPresent()) {
             throw new IOException("the plan file on the host does not contain both a run start record and a plan");
         }
-        if (sections.size() == 1) {
-            return new StoredPlan(began, planned, Sha256.hashText(sections.getFirst()));
+        if (sections.size() != 3
+                || decode(sections.get(1), JsonNode.class).path("format").asInt(0) != FORMAT) {
+            throw UnsupportedJournalException.forUnknownPlanFile();
         }
         var index = decode(sections.get(1), Index.class);
         var documents = new TreeMap<String, OwnDocument>();
@@ -152,21 +143,11 @@ public record HostPlanFile(String text) {
         }
         var parts = new ArrayList<PlanPart>();
         documents.values().forEach(document -> parts.add(document.part()));
-        boolean hasKey = documents.size() >= Math.min(2, index.partSha256().size());
-        if (hasKey) {
-            var first = documents.firstEntry().getValue();
-            var last = documents.lastEntry().getValue();
-            var key = SharedKey.recover(
-                    first.keyHolder(), new BigInteger(first.keyShare()),
-                    last.keyHolder(), new BigInteger(last.keyShare()));
-            parts.add(decode(key.decrypt(index.controllerPart()), PlanPart.class));
-        }
         var sha256 = computeSharedSha256(sections);
         var absent = index.partSha256().keySet().stream()
                 .filter(host -> !documents.containsKey(host))
                 .toList();
-        var missing = Optional.of(new MissingPlanParts(sha256, absent, !hasKey)).filter(_ -> !absent.isEmpty());
-        return merge(began, planned, parts, missing, sha256);
+        return merge(began, planned, parts, absent, sha256);
     }
 
     /**
@@ -175,27 +156,20 @@ public record HostPlanFile(String text) {
      * @param hosts the hosts that store a part of the plan
      */
     public static boolean isStoredFormOf(StoredPlan stored, RunBegan began, RunPlanned planned, Set<String> hosts) {
-        var missing = stored.planned().missing();
+        var absent = stored.planned().missing().orElseThrow().hosts();
         var parts = new ArrayList<PlanPart>();
-        new TreeSet<>(hosts)
-                .stream()
-                        .filter(host ->
-                                missing.stream().noneMatch(each -> each.hosts().contains(host)))
-                        .forEach(host -> parts.add(PlanPart.ofHost(began, planned, host)));
-        if (missing.filter(MissingPlanParts::controller).isEmpty()) {
-            parts.add(PlanPart.ofController(began, planned, hosts));
+        for (var host : new TreeSet<>(hosts)) {
+            if (!absent.contains(host)) {
+                parts.add(PlanPart.ofHost(began, planned, host));
+            }
         }
-        return stored.equals(new StoredPlan(began, planned, stored.sha256()))
-                || stored.equals(
-                        merge(PlanPart.outline(began), PlanPart.outline(planned), parts, missing, stored.sha256()));
+        return stored.equals(
+                merge(PlanPart.outline(began), PlanPart.outline(planned, hosts), parts, absent, stored.sha256()));
     }
 
     private static StoredPlan merge(
-            RunBegan began,
-            RunPlanned planned,
-            Collection<PlanPart> parts,
-            Optional<MissingPlanParts> missing,
-            String sha256) {
+            RunBegan began, RunPlanned planned, Collection<PlanPart> parts, List<String> absentHosts, String sha256) {
+        var missing = new MissingPlanParts(sha256, absentHosts, /* controller= */ true);
         return new StoredPlan(PlanPart.merge(began, parts), PlanPart.merge(planned, parts, missing), sha256);
     }
 

@@ -110,6 +110,9 @@ public final class JournalCodec {
 
     /** Checks the format number before any stored name is interpreted, because the names depend on the format. */
     private static void requireCurrentFormat(JsonNode first) throws UnsupportedJournalException {
+        if (first.has("epoch") && !first.has("format")) {
+            throw UnsupportedJournalException.forUnknownRecord(1, "no format number");
+        }
         int format = first.path("format").asInt(RunEvent.FORMAT);
         if (format != RunEvent.FORMAT) {
             throw UnsupportedJournalException.forFormat(format);

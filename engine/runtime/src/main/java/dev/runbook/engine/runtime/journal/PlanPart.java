@@ -1,7 +1,9 @@
 package dev.runbook.engine.runtime.journal;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.model.ConfirmationPrompt;
+import dev.runbook.api.model.RunTimeText;
 import dev.runbook.engine.runtime.journal.RunEvent.FileEdit;
 import dev.runbook.engine.runtime.journal.RunEvent.PlanReview;
 import dev.runbook.engine.runtime.journal.RunEvent.RunBegan;
@@ -22,22 +24,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The content of a plan that belongs to one host, or to the controller. A plan consists of its parts and of an outline,
+ * The content of a plan that belongs to one host. A plan consists of its parts and of an outline,
  * which every host may know. A field of a plan is stored on the hosts only if this class copies it.
- *
- * @param call the arguments of the run, which belong to the controller
  */
-record PlanPart(
-        List<StepContent> steps, PlanReview review, SupplementaryPlanData supplement, Optional<RunInvocation> call) {
+record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanData supplement) {
     /** The content of a step. Its name may contain values, such as the item of a loop. */
-    record StepContent(
-            int index, String name, Map<String, List<Action>> actions, Optional<ConfirmationPrompt> question) {
+    record StepContent(int index, String name, Map<String, List<Action>> actions) {
         StepContent {
             actions = new TreeMap<>(actions);
         }
     }
 
     private static final PlanReview NO_REVIEW = new PlanReview(List.of(), List.of());
+
+    private static final Action OMITTED_FINALLY_ACTION = new ControllerEvaluatedAction.PrintMessage(
+            RunTimeText.of("omitted, because only the machine that started the run has this step"));
 
     PlanPart {
         steps = List.copyOf(steps);
@@ -48,50 +49,25 @@ record PlanPart(
     /** Returns the part of one host. */
     static PlanPart ofHost(RunBegan began, RunPlanned planned, String host) {
         var steps = planned.plan().steps().stream()
-                .filter(step -> !step.actionsOn(host).isEmpty())
-                .map(step -> new StepContent(
-                        step.index(), step.name(), Map.of(host, step.actionsOn(host)), Optional.empty()))
+                .filter(step -> takesPart(host, step))
+                .map(step -> new StepContent(step.index(), step.name(), Map.of(host, step.actionsOn(host))))
                 .toList();
-        return new PlanPart(
-                steps,
-                new PlanReview(selectEdits(planned, host::equals), List.of()),
-                selectSupplement(began, steps, host::equals, List.of()),
-                Optional.empty());
+        var edits = planned.review().orElse(NO_REVIEW).edits().stream()
+                .filter(edit -> edit.host().equals(host))
+                .toList();
+        return new PlanPart(steps, new PlanReview(edits, List.of()), selectSupplement(began, steps, host));
     }
 
-    /** Returns everything that belongs to none of the hosts that store a part. */
-    static PlanPart ofController(RunBegan began, RunPlanned planned, Set<String> storingHosts) {
-        Predicate<String> isOwn = host -> !storingHosts.contains(host);
-        var steps = planned.plan().steps().stream()
-                .map(step ->
-                        new StepContent(step.index(), step.name(), selectKeys(step.actions(), isOwn), step.question()))
-                .toList();
-        return new PlanPart(
-                steps,
-                new PlanReview(
-                        selectEdits(planned, isOwn),
-                        planned.review().orElse(NO_REVIEW).warnings()),
-                selectSupplement(
-                        began,
-                        steps,
-                        isOwn,
-                        began.call().supplementaryPlanDataOrEmpty().finalActions()),
-                Optional.of(began.call().withSupplementaryPlanData(SupplementaryPlanData.NONE)));
+    /** A commit and a checkpoint apply to their hosts without any action. */
+    private static boolean takesPart(String host, RunPlan.Step step) {
+        return step.commits() || step.isCheckpoint()
+                ? step.actions().containsKey(host)
+                : !step.actionsOn(host).isEmpty();
     }
 
-    private static List<FileEdit> selectEdits(RunPlanned planned, Predicate<String> isOwn) {
-        return planned.review().orElse(NO_REVIEW).edits().stream()
-                .filter(edit -> isOwn.test(edit.host()))
-                .toList();
-    }
-
-    private static SupplementaryPlanData selectSupplement(
-            RunBegan began,
-            List<StepContent> steps,
-            Predicate<String> isOwn,
-            List<SupplementaryPlanData.FinallyAction> finalActions) {
+    private static SupplementaryPlanData selectSupplement(RunBegan began, List<StepContent> steps, String host) {
         var all = began.call().supplementaryPlanDataOrEmpty();
-        var matched = selectKeys(all.matchedSecrets().orElse(Map.of()), isOwn);
+        var matched = selectKeys(all.matchedSecrets().orElse(Map.of()), host::equals);
         var secrets = Stream.concat(
                         steps.stream()
                                 .flatMap(step -> step.actions().values().stream())
@@ -100,8 +76,8 @@ record PlanPart(
                         matched.values().stream().flatMap(List::stream))
                 .collect(Collectors.toSet());
         return new SupplementaryPlanData(
-                finalActions,
-                all.probes().stream().filter(probe -> isOwn.test(probe.host())).toList(),
+                List.of(),
+                all.probes().stream().filter(probe -> probe.host().equals(host)).toList(),
                 selectKeys(all.secretChecks(), secrets::contains),
                 Optional.empty(),
                 matched.isEmpty() ? Optional.empty() : Optional.of(matched));
@@ -113,47 +89,69 @@ record PlanPart(
         return selected;
     }
 
-    /** Returns the start event without the inputs and the supplementary data. */
+    /** Returns the start event without the values of the inputs and the content of the supplementary data. */
     static RunBegan outline(RunBegan began) {
         var call = began.call();
-        return began.withCall(new RunInvocation(call.runbookFile(), call.inventories(), Map.of(), call.artifacts())
+        var supplement = call.supplementaryPlanDataOrEmpty();
+        return began.withCall(new RunInvocation(
+                        call.runbookFile(),
+                        call.inventories(),
+                        selectKeys(call.inputs(), RunInvocation.OPTIONS::contains),
+                        call.artifacts(),
+                        call.runbookSha256(),
+                        call.includedSha256(),
+                        Optional.empty())
+                .withOverriddenInputs(call.listOverriddenInputs())
                 .withSupplementaryPlanData(new SupplementaryPlanData(
-                        List.of(),
-                        List.of(),
-                        Map.of(),
-                        call.supplementaryPlanDataOrEmpty().plugins(),
-                        Optional.empty())));
+                        omitFinallyActions(supplement), List.of(), Map.of(), supplement.plugins(), Optional.empty())));
     }
 
-    /** Returns the order and the properties of the steps and actions, without their content. */
-    static RunPlanned outline(RunPlanned planned) {
+    private static List<SupplementaryPlanData.FinallyAction> omitFinallyActions(SupplementaryPlanData supplement) {
+        return supplement.finalActions().stream()
+                .map(each ->
+                        new SupplementaryPlanData.FinallyAction(each.step(), each.outcome(), OMITTED_FINALLY_ACTION))
+                .toList();
+    }
+
+    /**
+     * Returns the order and the properties of the steps and actions, without their content. A step that acts on the
+     * controller keeps its name, so that a takeover can tell the operator which steps it omits.
+     */
+    static RunPlanned outline(RunPlanned planned, Set<String> storingHosts) {
         var steps = new ArrayList<RunPlan.Step>();
         for (var step : planned.plan().steps()) {
-            var actions = new TreeMap<>(step.actions());
-            actions.replaceAll(
-                    (_, list) -> list.stream().map(WithheldAction::of).toList());
+            var name = step.type();
+            var actions = new TreeMap<String, List<Action>>();
+            for (var host : step.actions().keySet()) {
+                var own = step.actionsOn(host);
+                if (storingHosts.contains(host) || own.isEmpty()) {
+                    actions.put(host, own.stream().map(WithheldAction::of).toList());
+                } else {
+                    actions.put(host, own.stream().map(WithheldAction::omit).toList());
+                    name = step.name();
+                }
+            }
             var question = step.question()
                     .map(prompt -> new ConfirmationPrompt(
                             "The question of step " + (step.index() + 1) + " is not available. See the runbook.",
                             prompt.limit()));
-            steps.add(step.withContent(step.type(), actions, question));
+            steps.add(step.withContent(name, actions, question));
         }
         return new RunPlanned(planned.at(), new RunPlan(steps), Optional.empty());
     }
 
     /** Adds parts to the outline of a start event. */
     static RunBegan merge(RunBegan outline, Collection<PlanPart> parts) {
-        var finalActions = new ArrayList<SupplementaryPlanData.FinallyAction>();
+        // Root on a host can forge the outline, and must not be able to run a command on the controller.
+        var finalActions = omitFinallyActions(outline.call().supplementaryPlanDataOrEmpty());
         var probes = new ArrayList<SupplementaryPlanData.RecordedProbeResult>();
         var checks = new HashMap<String, String>();
         var matched = new TreeMap<String, List<String>>();
         var call = outline.call();
         for (var part : parts) {
-            finalActions.addAll(part.supplement.finalActions());
             probes.addAll(part.supplement.probes());
             checks.putAll(part.supplement.secretChecks());
             part.supplement.matchedSecrets().ifPresent(matched::putAll);
-            call = part.call.orElse(call);
         }
         return outline.withCall(call.withSupplementaryPlanData(new SupplementaryPlanData(
                 finalActions,
@@ -164,28 +162,25 @@ record PlanPart(
     }
 
     /** Adds parts to the outline of a plan. */
-    static RunPlanned merge(
-            RunPlanned outline, Collection<PlanPart> parts, Optional<RunEvent.MissingPlanParts> missing) {
+    static RunPlanned merge(RunPlanned outline, Collection<PlanPart> parts, RunEvent.MissingPlanParts missing) {
         var contents =
                 parts.stream().flatMap(part -> part.steps.stream()).collect(Collectors.groupingBy(StepContent::index));
         var steps = new ArrayList<RunPlan.Step>();
         for (var step : outline.plan().steps()) {
             var name = step.name();
             var actions = new TreeMap<>(step.actions());
-            var question = step.question();
             for (var content : contents.getOrDefault(step.index(), List.of())) {
                 name = content.name();
                 actions.putAll(content.actions());
-                question = content.question().isPresent() ? content.question() : question;
             }
-            steps.add(step.withContent(name, actions, question));
+            steps.add(step.withContent(name, actions, step.question()));
         }
         var review = new PlanReview(
                 parts.stream()
                         .flatMap(part -> part.review.edits().stream())
                         .sorted(Comparator.comparingInt(FileEdit::step))
                         .toList(),
-                parts.stream().flatMap(part -> part.review.warnings().stream()).toList());
-        return new RunPlanned(outline.at(), new RunPlan(steps), Optional.of(review), missing);
+                List.of());
+        return new RunPlanned(outline.at(), new RunPlan(steps), Optional.of(review), Optional.of(missing));
     }
 }

@@ -31,7 +31,7 @@ public sealed interface RunEvent {
      * @param format the journal format, see {@link #FORMAT}
      * @param call the arguments that a later command needs to reach the same hosts, without secrets
      * @param epoch the fencing token, which starts at 1 and increases each time another process takes over the run
-     * @param controller the user and machine that execute the run
+     * @param controller the user and machine that execute the run, if known
      */
     @StoredName("run.began")
     record RunBegan(
@@ -67,11 +67,12 @@ public sealed interface RunEvent {
     /**
      * The arguments with which the run was invoked.
      *
-     * @param inputs the inputs by name, excluding secret inputs
+     * @param inputs the inputs by name, excluding secret inputs, and the {@link #OPTIONS} that were used
      * @param runbookSha256 the hex SHA-256 of the runbook file, or empty if it was not computed
      * @param includedSha256 the hex SHA-256 of each file that the runbook includes, by absolute path
      * @param inventorySha256 the SHA-256 of the concatenated inventory files, or empty if it was not computed, as for a
      *     directory
+     * @param overriddenInputs the names of the optional inputs that did not have their defaults
      */
     record RunInvocation(
             String runbookFile,
@@ -81,7 +82,15 @@ public sealed interface RunEvent {
             Optional<String> runbookSha256,
             Map<String, String> includedSha256,
             Optional<String> inventorySha256,
-            Optional<SupplementaryPlanData> supplement) {
+            Optional<SupplementaryPlanData> supplement,
+            Optional<List<String>> overriddenInputs) {
+        public static final String LIMIT = "--limit";
+        public static final String TAGS = "--tags";
+        public static final String BECOME = "ansible_become";
+
+        /** The keys of {@link #inputs} that are not inputs of the runbook. Hosts store only these values. */
+        static final Set<String> OPTIONS = Set.of(LIMIT, TAGS, BECOME);
+
         public RunInvocation(
                 String runbookFile,
                 List<String> inventories,
@@ -98,6 +107,7 @@ public sealed interface RunEvent {
                     runbookSha256,
                     includedSha256,
                     inventorySha256,
+                    Optional.empty(),
                     Optional.empty());
         }
 
@@ -129,7 +139,25 @@ public sealed interface RunEvent {
                     runbookSha256,
                     includedSha256,
                     inventorySha256,
-                    Optional.of(other).filter(Predicate.not(SupplementaryPlanData.NONE::equals)));
+                    Optional.of(other).filter(Predicate.not(SupplementaryPlanData.NONE::equals)),
+                    overriddenInputs);
+        }
+
+        public RunInvocation withOverriddenInputs(List<String> names) {
+            return new RunInvocation(
+                    runbookFile,
+                    inventories,
+                    inputs,
+                    artifacts,
+                    runbookSha256,
+                    includedSha256,
+                    inventorySha256,
+                    supplement,
+                    names.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(names)));
+        }
+
+        public List<String> listOverriddenInputs() {
+            return overriddenInputs.orElse(List.of());
         }
 
         public SupplementaryPlanData supplementaryPlanDataOrEmpty() {
@@ -140,7 +168,7 @@ public sealed interface RunEvent {
     /**
      * Records the plan, so that another process can resume the run.
      *
-     * @param missing present if the plan was read from the hosts, and some of them did not provide their parts
+     * @param missing present if the plan was read from the hosts
      */
     @StoredName("run.planned")
     record RunPlanned(Instant at, RunPlan plan, Optional<PlanReview> review, Optional<MissingPlanParts> missing)
@@ -154,7 +182,7 @@ public sealed interface RunEvent {
      * The parts of a plan that a takeover could not read.
      *
      * @param planSha256 identifies the plan, see {@link HostPlanFile#computeSha256}
-     * @param hosts the hosts whose actions are {@link WithheldAction}s
+     * @param hosts the hosts that have not provided their parts, and whose actions are {@link WithheldAction}s
      * @param controller whether the inputs, the {@code finally} section and the actions on the controller are missing
      */
     record MissingPlanParts(String planSha256, List<String> hosts, boolean controller) {

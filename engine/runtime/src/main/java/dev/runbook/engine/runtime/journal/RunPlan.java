@@ -6,17 +6,30 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.plan.HandlerTrigger;
 import dev.runbook.engine.runtime.plan.StepGuard;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The complete plan of a run. It contains everything that another process needs to resume the run. */
 public record RunPlan(List<Step> steps) {
     public RunPlan {
         steps = List.copyOf(steps);
+    }
+
+    /** Names the steps of the controller that a takeover can neither run nor undo, as in "step 2 (Pause GitOps)". */
+    public List<String> describeOmittedSteps(Predicate<Step> isSelected) {
+        var names = new ArrayList<String>();
+        for (var step : steps) {
+            if (isSelected.test(step) && step.actions().keySet().stream().anyMatch(step::isOmittedOn)) {
+                names.add("step " + (step.index() + 1) + " (" + step.name() + ")");
+            }
+        }
+        return names;
     }
 
     /** Returns whether the plan lacks the content of a host's actions. */
@@ -79,6 +92,11 @@ public record RunPlan(List<Step> steps) {
             actions = Collections.unmodifiableSortedMap(new TreeMap<>(actions));
             guards = guards.map(byHost -> Collections.unmodifiableSortedMap(new TreeMap<>(byHost)));
             triggers = triggers.map(byHost -> Collections.unmodifiableSortedMap(new TreeMap<>(byHost)));
+        }
+
+        /** Returns whether the host is the controller, and a takeover has lost its actions in this step. */
+        public boolean isOmittedOn(String host) {
+            return actionsOn(host).stream().anyMatch(WithheldAction::isOmitted);
         }
 
         public Optional<StepGuard> findGuard(String host) {

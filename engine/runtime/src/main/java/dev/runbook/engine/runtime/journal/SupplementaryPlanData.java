@@ -59,6 +59,11 @@ public record SupplementaryPlanData(
         secretChecks = Map.copyOf(secretChecks);
     }
 
+    /** Returns a copy without the probes, which would let a plan that is not trusted ask for more secrets. */
+    public SupplementaryPlanData withoutProbes() {
+        return new SupplementaryPlanData(finalActions, List.of(), secretChecks, plugins, matchedSecrets);
+    }
+
     /** Returns the name and version of each plugin that the plan uses and that the catalog lacks in that version. */
     public List<String> listMissingPlugins(Catalog catalog) {
         var missing = new TreeMap<>(plugins.orElse(Collections.emptySortedMap()));

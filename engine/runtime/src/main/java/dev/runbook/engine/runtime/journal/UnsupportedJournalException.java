@@ -36,6 +36,11 @@ public final class UnsupportedJournalException extends IOException {
                 + "; this version supports only format " + RunEvent.FORMAT + ")");
     }
 
+    static UnsupportedJournalException forUnknownPlanFile() {
+        return new UnsupportedJournalException(
+                "the plan file on the host has a format that this version of runbook does not support");
+    }
+
     static UnsupportedJournalException forUnknownRecord(int line, String detail) {
         return new UnsupportedJournalException("the journal was written by another version of runbook (line " + line
                 + " has a record that this version does not support: " + detail + ")");

@@ -14,6 +14,7 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * Stands for an action whose content only its own host stores. The record has no text. It keeps only the properties
- * that a run needs to continue on the other hosts while that host is unreachable.
+ * that a run needs to continue on the other hosts while that host is unreachable. No host stores the actions of the
+ * controller, so a takeover omits them for good (see {@link #omit}).
  *
  * @param undoActions the number of undo actions, on which the sequence numbers in the host's journal depend
  */
@@ -40,7 +42,9 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
         IRREVERSIBLE,
         PERMANENT,
         COMMAND_WITHOUT_UNDO,
-        CAN_STOP_ROLLBACK
+        CAN_STOP_ROLLBACK,
+        /** The action belongs to the controller. */
+        OMITTED
     }
 
     /** An action with the usual kinds of component, for warming up the serializers. */
@@ -73,6 +77,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
             case PERMANENT -> strategy instanceof RollbackStrategy.PermanentChange;
             case COMMAND_WITHOUT_UNDO -> action.hasEffect(Effect.HasNoUndo.class);
             case CAN_STOP_ROLLBACK -> action.canStopRollback();
+            case OMITTED -> false;
         };
         return new WithheldAction(
                 action.direction(),
@@ -80,15 +85,36 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
                 strategy instanceof RollbackStrategy.CompensatingActions(var undo) ? undo.size() : 0);
     }
 
-    /** Returns whether the content of an action is missing. */
+    /** Returns the substitute for an action of the controller. The executor passes over it, and its changes have no undo. */
+    static Action omit(Action action) {
+        var traits = new ArrayList<>(List.of(Trait.OMITTED));
+        if (action.changesHostState()) {
+            traits.add(Trait.CHANGES_HOST);
+            traits.add(Trait.PERMANENT);
+        }
+        if (action.hasEffect(Effect.HasNoUndo.class)) {
+            traits.add(Trait.COMMAND_WITHOUT_UNDO);
+        }
+        if (action.canStopRollback()) {
+            traits.add(Trait.CAN_STOP_ROLLBACK);
+        }
+        return new WithheldAction(action.direction(), traits, 0);
+    }
+
+    /** Returns whether an action stands for an action of the controller that started the run. */
+    public static boolean isOmitted(Action action) {
+        return action instanceof WithheldAction withheld && withheld.traits.contains(Trait.OMITTED);
+    }
+
+    /** Returns whether the content of an action still has to be read from its host. */
     public static boolean isWithheld(Action action) {
-        return action instanceof WithheldAction
+        return (action instanceof WithheldAction && !isOmitted(action))
                 || (action instanceof DeferredRestartAction deferred && isWithheld(deferred.undo()));
     }
 
     @Override
     public String describe() {
-        return DESCRIPTION;
+        return isOmitted(this) ? "an action that only the machine that started the run has" : DESCRIPTION;
     }
 
     @Override
@@ -97,7 +123,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
             return new RollbackStrategy.UnsupportedRollback("the action has no undo");
         }
         if (traits.contains(Trait.PERMANENT)) {
-            return new RollbackStrategy.PermanentChange("the change of " + DESCRIPTION + " remains");
+            return new RollbackStrategy.PermanentChange("the change of " + describe() + " remains");
         }
         return undoActions == 0
                 ? RollbackStrategy.NONE
@@ -142,11 +168,11 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
 
     @Override
     public Execution execution(ActionId id) {
-        throw new IllegalArgumentException("cannot execute " + DESCRIPTION);
+        throw new IllegalArgumentException("cannot execute " + describe());
     }
 
     @Override
     public ActionResult simulate(SimulatedHost host) {
-        throw new IllegalArgumentException("cannot simulate " + DESCRIPTION);
+        throw new IllegalArgumentException("cannot simulate " + describe());
     }
 }

@@ -388,15 +388,22 @@ public final class SimulatedNode implements Node, SimulatedHost {
 
     @Override
     public void writeRunFile(NodeLockRequest claim, String fileName, String text) throws NodeUnreachableException {
+        writeRunFile(claim, new NodeLockRequest.RunMetadataFile(fileName, () -> text));
+    }
+
+    @Override
+    public void writeRunFile(NodeLockRequest claim, NodeLockRequest.RunMetadataFile file)
+            throws NodeUnreachableException {
         requireReachable();
         lock.requireHeldBy(claim);
-        lock.getOrCreateRunDirectory(claim.run()).runFiles.put(fileName, text);
+        lock.getOrCreateRunDirectory(claim.run()).runFiles.put(file.name(), file);
     }
 
     @Override
     public Optional<String> readRunFile(String run, String fileName) throws NodeUnreachableException {
         requireReachable();
-        return Optional.ofNullable(lock.getOrCreateRunDirectory(run).runFiles.get(fileName));
+        return Optional.ofNullable(lock.getOrCreateRunDirectory(run).runFiles.get(fileName))
+                .map(NodeLockRequest.RunMetadataFile::text);
     }
 
     @Override

@@ -50,7 +50,7 @@ final class SimulatedNodeLock {
         }
         holder = claim;
         runs.add(claim.run());
-        text.ifPresent(kept -> getOrCreateRunDirectory(claim.run()).runFiles.put(kept.name(), kept.text()));
+        text.ifPresent(kept -> getOrCreateRunDirectory(claim.run()).runFiles.put(kept.name(), kept));
         return new NodeLockResult.AcquiredLock();
     }
 
@@ -123,7 +123,7 @@ final class SimulatedNodeLock {
     static final class RunDirectory {
         private final List<NodeJournalEntry> records = new ArrayList<>();
         private final List<NodeJournalEntry> pending = new ArrayList<>();
-        final Map<String, String> runFiles = new TreeMap<>();
+        final Map<String, NodeLockRequest.RunMetadataFile> runFiles = new TreeMap<>();
         final Map<String, Map<String, String>> pluginRecords = new TreeMap<>();
 
         void recordStart(long epoch, long number) {

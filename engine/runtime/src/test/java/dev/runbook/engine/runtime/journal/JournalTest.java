@@ -161,6 +161,8 @@ public class JournalTest {
         var began = JournalCodec.encodeRecord(sampleEvents().getFirst()).substring(9);
         var format = "\"format\":" + RunEvent.FORMAT + ",";
         var reasons = Map.of(
+                began.replace(format, ""),
+                "no format number",
                 began.replace(format, "\"format\":2,").replace("run.began", "RunBegan"),
                 "an older version of runbook (format 2;",
                 began.replace(format, "\"format\":99,"),

@@ -206,6 +206,42 @@ class EtcdRecoveryTest implements RecoveryListener {
         assertThat(output).contains("--unreachable cp3");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"restore", "restore-lost-quorum"})
+    void resumesAndRevertsRestoreOfOnlyHostFromAnotherMachine(String runbook) throws Exception {
+        inventory = Files.writeString(directory.resolve("inventory.yml"), """
+            kube_control_plane:
+            etcd: {hosts: {cp1: {ansible_host: 192.0.2.11, ansible_connection: simulated}}}
+            """);
+        apply(plan("backup", "to=" + directory.resolve("backup.db")));
+        var plan = plan(runbook, "snapshot=backup.db", "allow=no-safety-snapshot");
+        var run = applyUntil("stop-etcd", plan);
+        engine = createOtherEngine();
+        var request = new RecoveryRequest(
+                RecoveryRequest.Purpose.RESUME,
+                run,
+                createRequest(runbook),
+                Secrets.NONE,
+                Optional.of("cp1"),
+                Optional.empty(),
+                false,
+                List.of());
+
+        var taken = ((TakeoverResult.AvailableRun) engine.takeOver(request, this)).run();
+        assertThat(taken.startEvent().call().inputs()).isEmpty();
+        assertThat(engine.resume(taken, plan.fleet(), List.of(), _ -> {}).outcome())
+                .isInstanceOf(RunOutcome.SuccessOutcome.class);
+
+        assertThatThrownBy(() -> engine.planRevert(engine.findRun(run), createRequest(runbook), this))
+                .hasMessageContaining("Repeat this command with -e allow=A,B. ");
+        var revert =
+                engine.planRevert(engine.findRun(run), createRequest(runbook, "allow=", "snapshot=backup.db"), this);
+        var restore = (EtcdRevertMethod.SnapshotRestore) revert.orElseThrow().method();
+        var second = (PlanResult.PreparedPlan) engine.plan(restore.request(), this);
+        restore.reversal().requireRestoresSnapshot(second);
+        apply(second);
+    }
+
     @Test
     void rollsBackRestoreOnHostThatWasDownDuringTakeover() throws Exception {
         var plan = planRestore();
