@@ -3,8 +3,8 @@ package dev.runbook.cli.backups;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.catalog.Backup;
+import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
 import dev.runbook.etcd.backup.catalog.BackupPart;
-import dev.runbook.etcd.doctor.json.BackupJsonOutput;
 import java.util.List;
 import java.util.Locale;
 

@@ -10,7 +10,7 @@ import dev.runbook.etcd.cluster.discovery.MemberHostMatcher;
 import dev.runbook.etcd.cluster.discovery.MemberReference;
 import dev.runbook.etcd.cluster.discovery.MembershipConflict;
 import dev.runbook.etcd.cluster.discovery.MembershipConflict.Kind;
-import dev.runbook.etcd.cluster.gather.CachingSnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

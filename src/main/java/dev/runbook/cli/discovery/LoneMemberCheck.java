@@ -8,7 +8,7 @@ import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.etcd.cluster.discovery.ClusterDiscoverer.DiscoveryResult;
-import dev.runbook.etcd.cluster.gather.CachingSnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import java.util.List;
 
 /**

@@ -27,7 +27,7 @@ import dev.runbook.etcd.doctor.diagnosis.Diagnoser;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
 import dev.runbook.etcd.doctor.evidence.Evidence;
 import dev.runbook.etcd.doctor.evidence.LatestBackup;
-import dev.runbook.etcd.doctor.json.DiagnosisJsonMapper;
+import dev.runbook.etcd.doctor.reports.DiagnosisJsonMapper;
 import dev.runbook.etcd.doctor.reports.DiagnosisMetrics;
 import dev.runbook.etcd.doctor.reports.HealthReportPage;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.etcd.doctor.diagnosis.Cause;
-import dev.runbook.etcd.doctor.json.DiagnosisJsonMapper;
+import dev.runbook.etcd.doctor.reports.DiagnosisJsonMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.runbook.cli.history;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.etcd.core.objects.RegistryKey;
-import dev.runbook.etcd.doctor.json.HistoryJsonOutput;
+import dev.runbook.etcd.objects.history.HistoryJsonOutput;
 import dev.runbook.etcd.objects.search.BackupSearch;
 import java.util.List;
 import java.util.Locale;

@@ -11,7 +11,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
 import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
-import dev.runbook.etcd.cluster.gather.ClusterLogs;
+import dev.runbook.etcd.cluster.wal.ClusterLogs;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.UnreachablePointException;
 import dev.runbook.etcd.objects.history.LoadedHistory;

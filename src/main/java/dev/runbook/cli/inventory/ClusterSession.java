@@ -10,7 +10,7 @@ import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.gather.ClusterFactCollector;
+import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.ProgressTracker;
 import dev.runbook.engine.controller.reports.live.PendingHostsProgress;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.gather.ClusterFactCollector;
+import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;

@@ -15,7 +15,7 @@ import dev.runbook.engine.controller.reports.json.JsonOutputEnums;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.RunbookLoader.HostSelectionResult;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.etcd.cluster.factsfile.FactsFile;
+import dev.runbook.etcd.cluster.facts.file.FactsFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

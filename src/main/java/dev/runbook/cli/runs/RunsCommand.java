@@ -13,7 +13,7 @@ import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.UnsupportedJournalException;
-import dev.runbook.etcd.operations.revert.DowntimeEstimate;
+import dev.runbook.etcd.cluster.downtime.DowntimeEstimate;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

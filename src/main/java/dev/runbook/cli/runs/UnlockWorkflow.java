@@ -9,7 +9,7 @@ import dev.runbook.engine.controller.UnlockPlan;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.controller.reports.json.RunJsonOutput;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.operations.reports.ReplacedDataFinder;
+import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

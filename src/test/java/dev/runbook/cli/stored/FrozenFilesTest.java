@@ -15,7 +15,7 @@ import dev.runbook.etcd.backup.catalog.BackupFinder;
 import dev.runbook.etcd.backup.catalog.BackupLocation.BackupSelector;
 import dev.runbook.etcd.backup.catalog.BackupVerifier;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
-import dev.runbook.etcd.cluster.factsfile.FactsFile;
+import dev.runbook.etcd.cluster.facts.file.FactsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -17,7 +17,7 @@ import dev.runbook.engine.runtime.planfile.DriftDetector;
 import dev.runbook.engine.runtime.planfile.SavedPlanFile;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.BackupManifest;
-import dev.runbook.etcd.cluster.factsfile.FactsFile;
+import dev.runbook.etcd.cluster.facts.file.FactsFile;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
 import java.lang.reflect.ParameterizedType;

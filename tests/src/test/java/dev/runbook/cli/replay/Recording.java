@@ -7,7 +7,7 @@ import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.etcd.cluster.factsfile.FactsFile;
+import dev.runbook.etcd.cluster.facts.file.FactsFile;
 import dev.runbook.etcd.core.snapshot.RestoredKeyspaceSummary;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -14,7 +14,7 @@ import dev.runbook.etcd.cluster.action.StreamSnapshot;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.HostFactsFingerprint;
-import dev.runbook.etcd.cluster.factsfile.FactsFile;
+import dev.runbook.etcd.cluster.facts.file.FactsFile;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigUpdate;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.runbook.etcd.backup.bundle;
 
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
-import dev.runbook.etcd.cluster.staticpod.PodPrerequisiteFinder;
-import dev.runbook.etcd.cluster.staticpod.PrerequisiteCollector;
+import dev.runbook.etcd.cluster.prerequisites.PodPrerequisiteFinder;
+import dev.runbook.etcd.cluster.prerequisites.PrerequisiteCollector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

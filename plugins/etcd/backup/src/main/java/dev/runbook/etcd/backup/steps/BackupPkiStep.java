@@ -19,7 +19,7 @@ import dev.runbook.etcd.cluster.model.HostInstallationType;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.cluster.step.SnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

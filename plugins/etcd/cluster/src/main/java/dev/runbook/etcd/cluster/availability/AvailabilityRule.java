@@ -11,8 +11,6 @@ import dev.runbook.engine.language.Step;
 import dev.runbook.engine.runtime.plan.PlanRule;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
-import dev.runbook.etcd.cluster.step.ControlPlaneAvailability;
-import dev.runbook.etcd.cluster.step.ControlPlaneAvailabilityCheck;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

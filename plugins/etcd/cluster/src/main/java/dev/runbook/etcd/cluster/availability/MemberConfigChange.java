@@ -2,14 +2,15 @@ package dev.runbook.etcd.cluster.availability;
 
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.step.StepPlan;
+import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
+import dev.runbook.etcd.cluster.components.EtcdConfigEditor;
+import dev.runbook.etcd.cluster.components.StaticPodRestart;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
-import dev.runbook.etcd.cluster.planning.EtcdConfigEditor;
 import dev.runbook.etcd.cluster.planning.RunDirectories;
-import dev.runbook.etcd.cluster.planning.StaticPodRestart;
 import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.etcd.core.config.startup.EtcdFlagChanges;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;

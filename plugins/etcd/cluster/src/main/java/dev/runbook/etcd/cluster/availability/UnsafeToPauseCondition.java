@@ -4,7 +4,6 @@ import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
-import dev.runbook.etcd.cluster.step.ControlPlaneAvailability;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -5,7 +5,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.MembershipReadFailure;
 import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.MembershipReadSuccess;
-import dev.runbook.etcd.cluster.gather.ClusterFactCollector;
+import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

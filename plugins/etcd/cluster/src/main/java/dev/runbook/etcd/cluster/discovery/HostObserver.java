@@ -12,7 +12,7 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
-import dev.runbook.etcd.cluster.gather.NameLookupQuery;
+import dev.runbook.etcd.cluster.facts.gather.NameLookupQuery;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.core.config.EtcdUrl;
 import dev.runbook.etcd.core.identity.PeerUrl;

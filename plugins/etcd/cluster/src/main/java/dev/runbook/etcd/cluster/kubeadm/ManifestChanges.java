@@ -14,7 +14,7 @@ import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.etcd.core.config.StaticPodManifest;
 import dev.runbook.etcd.core.config.startup.EtcdFlagChanges;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
-import dev.runbook.etcd.core.postrestore.ControlPlaneObjectRewriter;
+import dev.runbook.etcd.operations.newsite.ControlPlaneObjectRewriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

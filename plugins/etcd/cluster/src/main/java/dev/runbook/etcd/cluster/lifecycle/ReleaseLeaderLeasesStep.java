@@ -7,11 +7,11 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
+import dev.runbook.etcd.cluster.components.LeaderLeases;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.cluster.planning.EtcdctlLocator;
-import dev.runbook.etcd.cluster.planning.LeaderLeases;
 import java.util.List;
 import java.util.Map;
 

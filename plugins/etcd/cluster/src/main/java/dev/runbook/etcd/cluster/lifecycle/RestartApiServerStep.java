@@ -8,14 +8,14 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.availability.RollingRestart;
+import dev.runbook.etcd.cluster.components.ApiServerAddress;
+import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
+import dev.runbook.etcd.cluster.components.StaticPodRestart;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
-import dev.runbook.etcd.cluster.planning.ApiServerAddress;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.cluster.planning.ServiceRestartChecks;
-import dev.runbook.etcd.cluster.planning.StaticPodRestart;
 import java.time.Duration;
 
 /**

@@ -12,7 +12,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.step.SnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import java.util.List;
 import java.util.Set;
 

@@ -3,7 +3,7 @@ package dev.runbook.etcd.cluster.planning;
 import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
-import dev.runbook.etcd.cluster.step.SnapshotFacts;
+import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import dev.runbook.etcd.core.config.startup.EtcdFlags;
 import java.util.Optional;
 

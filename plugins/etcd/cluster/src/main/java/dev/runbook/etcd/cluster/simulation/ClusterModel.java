@@ -11,7 +11,7 @@ import dev.runbook.engine.runtime.simulator.SimulatedNode;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeState;
 import dev.runbook.engine.runtime.simulator.SimulationModel;
 import dev.runbook.engine.runtime.simulator.Violation;
-import dev.runbook.etcd.cluster.step.ControlPlaneAvailabilityCheck;
+import dev.runbook.etcd.cluster.availability.ControlPlaneAvailabilityCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -10,7 +10,7 @@ import dev.runbook.engine.runtime.simulator.SimulationContext;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.factsfile.FactsFile;
+import dev.runbook.etcd.cluster.facts.file.FactsFile;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,9 +5,9 @@ import static dev.runbook.etcd.cluster.planning.ControlPlaneComponent.ETCD;
 import static dev.runbook.etcd.doctor.evidence.ComponentState.KUBELET;
 
 import dev.runbook.engine.runtime.facts.FileFacts;
-import dev.runbook.etcd.cluster.configuration.ConfigurationFault;
-import dev.runbook.etcd.cluster.configuration.ConfigurationFault.Certainty;
-import dev.runbook.etcd.cluster.configuration.HostConfiguration;
+import dev.runbook.etcd.cluster.configcheck.ConfigurationFault;
+import dev.runbook.etcd.cluster.configcheck.ConfigurationFault.Certainty;
+import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.doctor.diagnosis.PeerComparison.Difference;

@@ -2,11 +2,11 @@ package dev.runbook.etcd.doctor.diagnosis;
 
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
 import dev.runbook.etcd.cluster.client.MemberComparison;
+import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.DatabaseSize;
 import dev.runbook.etcd.cluster.model.EtcdAlarms;
-import dev.runbook.etcd.cluster.planning.DataConflict;
 import dev.runbook.etcd.core.config.startup.BackendQuota;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -4,11 +4,11 @@ import static dev.runbook.etcd.cluster.planning.ControlPlaneComponent.ETCD;
 import static dev.runbook.etcd.doctor.evidence.ComponentState.KUBELET;
 
 import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
+import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
-import dev.runbook.etcd.cluster.planning.ApiServerAddress;
-import dev.runbook.etcd.cluster.planning.EtcdServerBinary;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.etcd.doctor.evidence.ComponentState;

@@ -1,12 +1,12 @@
 package dev.runbook.etcd.doctor.diagnosis;
 
+import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.discovery.ClusterMembership;
 import dev.runbook.etcd.cluster.discovery.InventoryConsistencyCheck;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
-import dev.runbook.etcd.cluster.planning.EtcdServerBinary;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;

@@ -6,7 +6,7 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
-import dev.runbook.etcd.cluster.gather.PeerNameCheck;
+import dev.runbook.etcd.cluster.facts.gather.PeerNameCheck;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

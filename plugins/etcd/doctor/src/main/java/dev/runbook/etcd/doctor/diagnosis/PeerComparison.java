@@ -1,6 +1,6 @@
 package dev.runbook.etcd.doctor.diagnosis;
 
-import dev.runbook.etcd.cluster.configuration.ComponentSetting;
+import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import java.util.ArrayList;
 import java.util.HashSet;

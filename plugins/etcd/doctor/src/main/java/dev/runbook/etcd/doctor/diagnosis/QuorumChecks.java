@@ -2,13 +2,13 @@ package dev.runbook.etcd.doctor.diagnosis;
 
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.Severity;
+import dev.runbook.etcd.cluster.datadir.DataConflict;
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
-import dev.runbook.etcd.cluster.planning.DataConflict;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
-import dev.runbook.etcd.cluster.planning.RecoverySource;
 import dev.runbook.etcd.core.copies.DataFingerprint.LogPosition;
 import dev.runbook.etcd.doctor.diagnosis.ClusterView.MemberDataState;
 import dev.runbook.etcd.doctor.evidence.ComponentState;

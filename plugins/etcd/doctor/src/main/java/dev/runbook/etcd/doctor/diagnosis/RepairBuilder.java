@@ -2,8 +2,8 @@ package dev.runbook.etcd.doctor.diagnosis;
 
 import static dev.runbook.etcd.cluster.planning.ControlPlaneComponent.ETCD;
 
-import dev.runbook.etcd.cluster.configuration.ComponentSetting;
-import dev.runbook.etcd.cluster.configuration.ConfigurationFault;
+import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
+import dev.runbook.etcd.cluster.configcheck.ConfigurationFault;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.runbook.etcd.doctor.diagnosis;
 
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
-import dev.runbook.etcd.cluster.planning.RecoverySource;
 import dev.runbook.etcd.doctor.evidence.HostEvidence.HeldLock;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.runbook.etcd.doctor.diagnosis;
 
-import dev.runbook.etcd.cluster.gather.WalReach;
+import dev.runbook.etcd.cluster.wal.WalReach;
 import dev.runbook.etcd.core.history.LogClock;
 import dev.runbook.etcd.doctor.evidence.LatestBackup;
 import java.time.Duration;

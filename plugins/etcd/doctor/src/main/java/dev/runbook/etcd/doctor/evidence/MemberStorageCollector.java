@@ -12,7 +12,7 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk.DataCopy;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
-import dev.runbook.etcd.cluster.gather.MemberDataFactCollector;
+import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

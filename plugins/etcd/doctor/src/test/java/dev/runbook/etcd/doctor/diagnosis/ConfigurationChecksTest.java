@@ -4,10 +4,10 @@ import static dev.runbook.etcd.cluster.facts.FactEdits.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.etcd.cluster.configuration.ComponentSetting;
-import dev.runbook.etcd.cluster.configuration.ConfigurationFault;
-import dev.runbook.etcd.cluster.configuration.ConfigurationFault.Certainty;
-import dev.runbook.etcd.cluster.configuration.HostConfiguration;
+import dev.runbook.etcd.cluster.configcheck.ComponentSetting;
+import dev.runbook.etcd.cluster.configcheck.ConfigurationFault;
+import dev.runbook.etcd.cluster.configcheck.ConfigurationFault.Certainty;
+import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import java.io.IOException;

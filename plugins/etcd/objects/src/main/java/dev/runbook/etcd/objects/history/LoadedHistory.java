@@ -2,10 +2,10 @@ package dev.runbook.etcd.objects.history;
 
 import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.etcd.backup.catalog.BackupException;
-import dev.runbook.etcd.cluster.gather.CachingSnapshotReader;
-import dev.runbook.etcd.cluster.gather.ClusterLogs;
-import dev.runbook.etcd.cluster.step.BackupResolver;
-import dev.runbook.etcd.cluster.step.SnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.BackupResolver;
+import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
+import dev.runbook.etcd.cluster.wal.ClusterLogs;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.ChangeHistory;
 import dev.runbook.etcd.core.history.ReplayWindow;

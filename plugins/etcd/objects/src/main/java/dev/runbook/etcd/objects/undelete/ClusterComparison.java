@@ -2,7 +2,6 @@ package dev.runbook.etcd.objects.undelete;
 
 import dev.runbook.etcd.core.objects.RecreationRules;
 import dev.runbook.etcd.core.objects.RestoreStage;
-import dev.runbook.etcd.core.objects.TransientObjectFilter;
 import dev.runbook.etcd.objects.undelete.PlannedObject.Action;
 import dev.runbook.etcd.objects.undelete.RelatedObjects.BackupObject;
 import dev.runbook.etcd.objects.undelete.RelatedObjects.SelectionReason;

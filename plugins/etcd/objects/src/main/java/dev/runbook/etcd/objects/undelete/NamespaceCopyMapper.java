@@ -1,8 +1,8 @@
 package dev.runbook.etcd.objects.undelete;
 
-import dev.runbook.etcd.core.objects.ObjectPathArgument;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.core.objects.RestoreStage;
+import dev.runbook.etcd.objects.history.ObjectPathArgument;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.MissingNode;

@@ -1,7 +1,7 @@
 package dev.runbook.etcd.objects.undelete;
 
-import dev.runbook.etcd.core.objects.ObjectPathArgument;
 import dev.runbook.etcd.core.objects.RegistryKey;
+import dev.runbook.etcd.objects.history.ObjectPathArgument;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

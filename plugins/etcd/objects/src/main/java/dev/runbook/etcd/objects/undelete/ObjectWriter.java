@@ -1,7 +1,6 @@
 package dev.runbook.etcd.objects.undelete;
 
-import dev.runbook.etcd.core.objects.FieldChanges;
-import dev.runbook.etcd.core.objects.TransientObjectFilter;
+import dev.runbook.etcd.objects.history.FieldChanges;
 import dev.runbook.etcd.objects.undelete.ObjectResult.Outcome;
 import dev.runbook.etcd.objects.undelete.PlannedObject.Action;
 import java.util.ArrayList;

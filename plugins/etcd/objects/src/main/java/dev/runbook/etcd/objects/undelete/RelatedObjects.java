@@ -1,11 +1,11 @@
 package dev.runbook.etcd.objects.undelete;
 
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.core.objects.ObjectPathArgument;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.core.objects.RestoreStage;
 import dev.runbook.etcd.core.objects.StoredObject;
 import dev.runbook.etcd.core.objects.UnstructuredObject;
+import dev.runbook.etcd.objects.history.ObjectPathArgument;
 import dev.runbook.etcd.objects.search.ObjectIndexEntry;
 import java.io.IOException;
 import java.util.ArrayDeque;

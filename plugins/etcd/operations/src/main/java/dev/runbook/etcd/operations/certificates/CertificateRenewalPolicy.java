@@ -2,7 +2,7 @@ package dev.runbook.etcd.operations.certificates;
 
 import dev.runbook.api.model.UrlHostFormatter;
 import dev.runbook.etcd.cluster.facts.CertificateFile;
-import dev.runbook.etcd.cluster.step.ClusterFactRequest;
+import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.List;

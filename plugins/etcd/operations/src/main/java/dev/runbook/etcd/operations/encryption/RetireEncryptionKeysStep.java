@@ -10,7 +10,7 @@ import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.cluster.step.BackupResolver;
+import dev.runbook.etcd.cluster.snapshot.BackupResolver;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,7 +14,7 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.EtcdctlHints;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.cluster.step.SnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.core.config.startup.BackendQuota;
 import dev.runbook.etcd.core.metrics.EtcdMetric;
 import java.nio.file.Path;

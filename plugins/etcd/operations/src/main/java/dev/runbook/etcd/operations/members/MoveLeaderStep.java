@@ -3,10 +3,10 @@ package dev.runbook.etcd.operations.members;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.etcd.cluster.action.MembershipAction;
+import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.cluster.planning.EtcdctlLocator;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import java.util.List;
 

@@ -19,7 +19,7 @@ import dev.runbook.etcd.cluster.facts.NewControlPlaneHost;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.cluster.staticpod.StaticPod;
+import dev.runbook.etcd.core.config.StaticPod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.action.MaintenanceAction;
 import dev.runbook.etcd.cluster.availability.MemberOperationPlanner;
-import dev.runbook.etcd.cluster.availability.TargetEtcdVersion;
+import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;

@@ -4,13 +4,13 @@ import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
+import dev.runbook.etcd.cluster.components.EtcdConfigEditor;
+import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.cluster.planning.EtcdConfigEditor;
-import dev.runbook.etcd.cluster.planning.StaticPodManifestMover;
 import dev.runbook.etcd.core.config.MemberConfigException;
 import java.time.Duration;
 

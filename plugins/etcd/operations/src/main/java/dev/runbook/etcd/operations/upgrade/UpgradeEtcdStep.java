@@ -11,7 +11,7 @@ import dev.runbook.etcd.cluster.availability.MemberConfigChange;
 import dev.runbook.etcd.cluster.availability.MemberOperationPlanner;
 import dev.runbook.etcd.cluster.availability.MemberRestart;
 import dev.runbook.etcd.cluster.availability.MemberWithOutdatedVersion;
-import dev.runbook.etcd.cluster.availability.TargetEtcdVersion;
+import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;

@@ -14,7 +14,7 @@ import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigUpdate;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
-import dev.runbook.etcd.cluster.step.FollowUpTasks;
+import dev.runbook.etcd.cluster.planning.FollowUpTasks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

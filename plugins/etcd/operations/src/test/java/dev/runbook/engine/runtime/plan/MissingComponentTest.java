@@ -7,7 +7,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
-import dev.runbook.etcd.cluster.step.FollowUpTasks;
+import dev.runbook.etcd.cluster.planning.FollowUpTasks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

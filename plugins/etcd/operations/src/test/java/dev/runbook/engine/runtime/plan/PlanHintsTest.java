@@ -12,7 +12,7 @@ import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
-import dev.runbook.etcd.cluster.step.SnapshotFacts;
+import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -17,7 +17,7 @@ import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
-import dev.runbook.etcd.cluster.step.SnapshotFacts;
+import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import dev.runbook.etcd.cluster.facts.DirectoryFacts;
 import dev.runbook.etcd.cluster.facts.OnDemandFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.facts.VersionFacts;
-import dev.runbook.etcd.cluster.step.FollowUpTasks;
+import dev.runbook.etcd.cluster.planning.FollowUpTasks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

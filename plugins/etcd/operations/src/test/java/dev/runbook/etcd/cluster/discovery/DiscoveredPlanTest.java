@@ -18,7 +18,7 @@ import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.action.StreamSnapshot;
 import dev.runbook.etcd.cluster.discovery.InventoryRenderer.ConnectionVariable;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.etcd.cluster.gather.ClusterFactCollector;
+import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.simulation.SimulatedClusterSpec;
 import dev.runbook.etcd.cluster.simulation.SimulatedHostSpec;

@@ -14,7 +14,7 @@ import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneHost;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
-import dev.runbook.etcd.cluster.gather.FakeHost;
+import dev.runbook.etcd.cluster.facts.gather.FakeHost;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;

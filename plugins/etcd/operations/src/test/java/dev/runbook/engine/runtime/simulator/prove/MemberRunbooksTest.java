@@ -12,7 +12,7 @@ import dev.runbook.etcd.cluster.action.MembershipAction.EtcdctlConnection;
 import dev.runbook.etcd.cluster.action.execution.MemberListContract;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
-import dev.runbook.etcd.cluster.gather.ClusterFactCollector;
+import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.simulation.SimulatedClusterSpec;

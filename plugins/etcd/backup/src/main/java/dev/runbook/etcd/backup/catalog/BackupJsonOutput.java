@@ -1,0 +1,166 @@
+package dev.runbook.etcd.backup.catalog;
+
+import dev.runbook.api.step.Doc;
+import dev.runbook.etcd.backup.BackupCheckResult;
+import dev.runbook.etcd.backup.bundle.BackupCompletenessFinding;
+import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
+import dev.runbook.etcd.doctor.reports.EtcdJsonOutput;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The JSON output records that describe the backups in a backup store. */
+public sealed interface BackupJsonOutput extends EtcdJsonOutput {
+    @Doc("A backup in a store.")
+    record Backup(
+            String cluster,
+            @Doc("The name of the backup.") String backup,
+            Instant taken,
+            long revision,
+
+            @Doc("The total size of all objects in the backup, in bytes.")
+            long bytes,
+
+            IntegrityStatus state,
+            @Doc("The reason why the backup is incomplete.") Optional<String> problem,
+
+            @Doc("The parts of the backup. The part `db` is the snapshot, and each other part contains the files of"
+                    + " one host.")
+            List<String> parts,
+
+            @Doc("Whether the backup is dated in the future because a clock was ahead. Such a backup is never"
+                    + " selected as `latest`.")
+            boolean futureDated)
+            implements BackupJsonOutput {}
+
+    @Doc("A completely uploaded part of a backup, as described by its manifest.")
+    record BackupPart(
+            String backup,
+            String part,
+            @Doc("The name of the object in the store.") String object,
+            long bytes,
+
+            @Doc("The size in bytes after decryption and decompression.")
+            long plainBytes,
+
+            @Doc("The SHA-256 of the decrypted and decompressed data, in hexadecimal.")
+            String plainSha256,
+
+            boolean encrypted,
+            boolean signed,
+
+            @Doc("The host that the snapshot or files were taken from.")
+            String host,
+
+            @Doc("The number of Kubernetes objects in a snapshot, by resource. Empty if the objects could not be"
+                    + " counted.")
+            List<ObjectCount> objects)
+            implements BackupJsonOutput {}
+
+    @Doc("The number of objects of one Kubernetes resource in a backup.")
+    record ObjectCount(
+            @Doc("The resource name, such as deployments.") String resource, long objects) {}
+
+    @Doc("The result of checking an entire backup.")
+    record BackupCheck(
+            String backup,
+            BackupCheckResult.CheckLevel kind,
+            Instant at,
+            boolean passed,
+
+            @Doc("The result of the check, in one sentence.")
+            String result,
+
+            @Doc("For a test restore, the time in seconds from the start of the download to the end of verification.")
+            Optional<Double> recovery)
+            implements BackupJsonOutput {}
+
+    @Doc("Whether a replacement host can be built from the backed-up files of a host.")
+    record BackupFinding(
+            String backup,
+            String host,
+            BackupCompletenessFinding.FindingSeverity state,
+
+            @Doc("The result of checking the host's backed-up files, in one sentence.")
+            String message)
+            implements BackupJsonOutput {}
+
+    @Doc("The status of the backups of one cluster.")
+    record BackupStatus(
+            String cluster,
+            long backups,
+            @Doc("The total size of all backups, in bytes.") long bytes,
+            @Doc("The name of the newest complete backup.") Optional<String> latest,
+            Optional<Instant> latestTaken,
+
+            @Doc("The time at which a backup was last verified.")
+            Optional<Instant> lastVerified,
+
+            @Doc("The time of the last test restore.") Optional<Instant> lastDrilled,
+
+            @Doc("Whether the newest complete backup is older than --max-age, or no complete backup exists.")
+            boolean tooOld,
+
+            @Doc("The names of the backups that are ignored because they are dated in the future.")
+            List<String> futureDated)
+            implements BackupJsonOutput {}
+
+    @Doc("The result of applying the retention policy to a backup.")
+    record BackupPruned(
+            String cluster,
+            String backup,
+            long bytes,
+
+            @Doc("Whether the retention policy keeps the backup.")
+            boolean kept,
+
+            @Doc("The reason for the decision of the retention policy.")
+            String reason,
+
+            @Doc("Whether the backup was deleted. Always false without --yes.")
+            boolean deleted,
+
+            @Doc("The objects that the store refused to delete, with the reason for each.")
+            List<String> retained)
+            implements BackupJsonOutput {}
+
+    @Doc("A part of a backup was downloaded, and its sizes and hashes match its manifest.")
+    record BackupFetched(String backup, String part, String file, long bytes, String sha256)
+            implements BackupJsonOutput {}
+
+    @Doc("A backup was copied to another store, or already existed in that store.")
+    record BackupCopied(
+            String backup,
+
+            @Doc("The destination store.") String store,
+
+            @Doc("The number of objects that were missing from the destination, or 0 if it already had the entire"
+                    + " backup.")
+            int objects,
+
+            long bytes)
+            implements BackupJsonOutput {}
+
+    @Doc("The plan and the outcome of `runbook undelete`.")
+    record UndeleteResult(
+            @Doc("The objects that the plan creates or changes, each in the form KIND.GROUP NAMESPACE/NAME.")
+            List<String> objects,
+
+            @Doc("Whether all Kubernetes objects were restored and are ready. False in a dry run.")
+            boolean done,
+
+            @Doc("The outcome for each Kubernetes object. Empty in a dry run or if there is nothing to restore.")
+            List<UndeletedObject> results)
+            implements BackupJsonOutput {}
+
+    @Doc("The outcome of `runbook undelete` for one Kubernetes object.")
+    record UndeletedObject(
+            @Doc("The object, in the form KIND.GROUP NAMESPACE/NAME.")
+            String object,
+
+            @Doc("The outcome for the object: `restored`, `changed`, `deleted`, `not ready`, `skipped` or `failed`.")
+            String outcome,
+
+            @Doc("The reason for the outcome, followed by any notes.")
+            String reason) {}
+}

@@ -1,0 +1,157 @@
+package dev.runbook.etcd.cluster.components;
+
+import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.api.action.FileAction;
+import dev.runbook.etcd.cluster.action.ContainerAction;
+import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.facts.ManifestDirectory;
+import dev.runbook.etcd.cluster.planning.ActionListBuilder;
+import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.planning.RunDirectories;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Stops and starts static pods by moving their manifests out of the manifest directory and back. A moved
+ * manifest stays on the same file system but <em>outside</em> the manifest directory, because the kubelet loads every
+ * file in that directory regardless of its extension.
+ *
+ * @param grace the time before a pod is killed, or empty to use the grace period of each pod
+ */
+public record StaticPodManifestMover(
+        ControlPlaneContext context, ManifestDirectory directory, Duration deadline, Optional<Duration> grace) {
+    /** The Kubernetes default for terminationGracePeriodSeconds, which kubeadm's manifests do not override. */
+    private static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(30);
+
+    /**
+     * The time allowed for the kubelet to stop a container that exits when signaled. etcd took at most 7.3 s, because
+     * the leader tries to transfer leadership to members that are also stopping. The controller manager and scheduler
+     * took less than 1 s. An API server closes its port immediately but keeps running until its watches end, which in
+     * practice means until the kubelet kills it after the grace period.
+     */
+    private static final Duration KUBELET_STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Pattern GRACE_PERIOD_FIELD =
+            Pattern.compile("(?m)^ *\"?terminationGracePeriodSeconds\"? *: *\"?(\\d{1,6})\\b");
+
+    public StaticPodManifestMover(ControlPlaneContext context, ManifestDirectory directory, Duration deadline) {
+        this(context, directory, deadline, Optional.empty());
+    }
+
+    /** Returns a copy of this manifest mover that overrides each pod's grace period. Use it only for stateless pods. */
+    public StaticPodManifestMover withGracePeriod(Duration other) {
+        return new StaticPodManifestMover(context, directory, deadline, Optional.of(other));
+    }
+
+    public String activeManifestPath(String pod) {
+        return directory.path() + "/" + directory.fileName(pod);
+    }
+
+    public String movedManifestPath(String pod) {
+        return movedManifestsDirectory() + "/" + directory.fileName(pod);
+    }
+
+    /** Returns the path at which a replacement for the pod's manifest is staged. */
+    public String stagedManifestPath(String pod) {
+        return runDirectory() + "/" + directory.fileName(pod) + ".staged";
+    }
+
+    private String runDirectory() {
+        return context.run().resolveRunDirectoryIn(RunDirectories.getParentPath(directory.path()));
+    }
+
+    private String movedManifestsDirectory() {
+        return runDirectory() + "/manifests";
+    }
+
+    /**
+     * Moves a manifest out of the manifest directory. If the container was running before, a rollback waits until it is
+     * running again. If the kubelet is stopped, the container starts only with the kubelet, so the step that stops the
+     * kubelet must call {@link #awaitRestart}.
+     */
+    public void moveManifestOut(ActionListBuilder actions, String pod) {
+        actions.ensureDirectory(runDirectory());
+        actions.ensureDirectory(movedManifestsDirectory());
+        if (actions.isKubeletRunning()) {
+            awaitRestart(actions, pod);
+        }
+        actions.add(new FileAction.MovePath(activeManifestPath(pod), movedManifestPath(pod)));
+    }
+
+    /** Makes a rollback wait until the static pod's container is running, if it was running before the run. */
+    public void awaitRestart(ActionListBuilder actions, String pod) {
+        if (context.facts().runsContainer(pod)) {
+            actions.waitForProbeDuringRollback(new ControlPlaneProbe.ContainerRunningProbe(pod), deadline);
+        }
+    }
+
+    /**
+     * Waits until the containers have exited after their manifests were moved out of the manifest directory. If the
+     * kubelet is not running, the containers are stopped through the container runtime. This includes containers that
+     * were not running during planning, because they may be crash-looping.
+     */
+    public void awaitContainerTermination(ActionListBuilder actions, List<String> pods) {
+        if (pods.isEmpty()) {
+            return;
+        }
+        if (actions.isKubeletRunning()) {
+            actions.add(createActionToStopPodsThroughKubelet(pods, ActionExecutionPhase.FORWARD));
+            return;
+        }
+        actions.add(createActionToStopPodsThroughRuntime(pods, ActionExecutionPhase.FORWARD));
+        pods.forEach(pod -> actions.addWaitForProbe(new ControlPlaneProbe.ContainerStoppedProbe(pod), deadline));
+    }
+
+    /**
+     * Moves the manifests back into the manifest directory. A rollback moves all of them out again and stops their
+     * containers, through the kubelet if it is running and through the runtime otherwise.
+     */
+    public void moveManifestsBack(ActionListBuilder actions, List<String> pods) {
+        if (actions.isKubeletRunning()) {
+            actions.add(createActionToStopPodsThroughKubelet(pods, ActionExecutionPhase.BACKWARD));
+        } else {
+            pods.forEach(pod ->
+                    actions.waitForProbeDuringRollback(new ControlPlaneProbe.ContainerStoppedProbe(pod), deadline));
+            actions.add(createActionToStopPodsThroughRuntime(pods, ActionExecutionPhase.BACKWARD));
+        }
+        pods.forEach(pod -> actions.add(new FileAction.MovePath(movedManifestPath(pod), activeManifestPath(pod))));
+    }
+
+    private ContainerAction.StopContainers createActionToStopPodsThroughRuntime(
+            List<String> pods, ActionExecutionPhase direction) {
+        return new ContainerAction.StopContainers(
+                ControlPlaneComponent.KUBELET_UNIT, pods, computeGracePeriod(pods), direction);
+    }
+
+    private ContainerAction.TerminateContainers createActionToStopPodsThroughKubelet(
+            List<String> pods, ActionExecutionPhase direction) {
+        var containers = pods.reversed().stream()
+                .map(pod ->
+                        new ContainerAction.TerminateContainers.TerminationTimeout(pod, computeKubeletStopTimeout(pod)))
+                .toList();
+        return new ContainerAction.TerminateContainers(
+                ControlPlaneComponent.KUBELET_UNIT, containers, computeGracePeriod(pods), direction);
+    }
+
+    /** Returns the grace period for the pods. A stateful pod always gets at least its own grace period. */
+    private Duration computeGracePeriod(List<String> pods) {
+        return grace.orElseGet(() -> pods.stream()
+                .flatMap(pod -> context.facts().manifest(pod).stream())
+                .flatMap(file -> GRACE_PERIOD_FIELD.matcher(file.text()).results())
+                .map(found -> Duration.ofSeconds(Long.parseLong(found.group(1))))
+                .filter(own -> own.compareTo(DEFAULT_GRACE_PERIOD) > 0)
+                .max(Duration::compareTo)
+                .orElse(DEFAULT_GRACE_PERIOD));
+    }
+
+    /** Returns how long to wait for the kubelet to stop a pod. The result never exceeds the step's timeout. */
+    private Duration computeKubeletStopTimeout(String pod) {
+        var defaultTimeout = pod.equals(ControlPlaneComponent.API_SERVER)
+                ? DEFAULT_GRACE_PERIOD.plus(KUBELET_STOP_TIMEOUT)
+                : KUBELET_STOP_TIMEOUT;
+        return defaultTimeout.compareTo(deadline) < 0 ? defaultTimeout : deadline;
+    }
+}

@@ -1,0 +1,100 @@
+package dev.runbook.etcd.cluster.configcheck;
+
+import dev.runbook.api.facts.SystemdUnitFacts;
+import dev.runbook.etcd.cluster.configcheck.ConfigurationFault.Certainty;
+import dev.runbook.etcd.core.config.SystemdUnit;
+import dev.runbook.etcd.core.config.startup.EtcdFlags;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads the settings of a systemd unit: its drop-ins, its directives, its environment and its command line. */
+record UnitSettingsReader(ComponentConfiguration configuration, SystemdUnitFacts unit) {
+    private static final Pattern DIRECTIVE = Pattern.compile("(?m)^[ \\t]*([A-Z]\\w+)[ \\t]*=(.*)$");
+
+    /** The directives that have no effect, or whose effect is read from systemd. */
+    private static final Set<String> SKIPPED =
+            Set.of("Description", "Documentation", "ExecStart", "Environment", "EnvironmentFile");
+
+    /** Parses what systemctl prints about several units, and skips the units that do not exist. */
+    static Map<String, SystemdUnitFacts> parseUnits(String output) {
+        var units = new HashMap<String, SystemdUnitFacts>();
+        for (var block : output.split("\n\n", -1)) {
+            var properties = DIRECTIVE
+                    .matcher(block)
+                    .results()
+                    .collect(Collectors.toMap(
+                            line -> line.group(1), line -> line.group(2), (first, second) -> first + "\n" + second));
+            var name = properties.get("Id");
+            if (name != null && !"not-found".equals(properties.get("LoadState"))) {
+                units.put(name, new SystemdUnitFacts(name, properties, false));
+            }
+        }
+        return units;
+    }
+
+    /** Reads the unit. {@code effectiveFlags} adds the flags that the component takes from its environment or a file. */
+    void read(Map<String, String> effectiveFlags) {
+        var texts = new LinkedHashMap<String, String>();
+        var fragment = unit.properties().getOrDefault("FragmentPath", unit.unit());
+        // The drop-in with which a run keeps a unit stopped is not part of the host's own configuration.
+        var dropIns = unit.listUnitsIn("DropInPaths").stream()
+                .filter(path -> !path.endsWith("runbook-hold.conf"))
+                .toList();
+        // The names of the drop-ins that a run writes contain the ID of the run.
+        dropIns.stream()
+                .filter(path -> !path.contains("runbook-"))
+                .forEach(path ->
+                        configuration.add("the drop-in " + path.substring(path.lastIndexOf('/') + 1), "present", path));
+        Stream.concat(Stream.of(fragment), dropIns.stream()).forEach(path -> texts.put(path, readText(path)));
+        texts.forEach((path, text) -> SystemdUnit.listDirectives(text).stream()
+                .filter(directive -> !SKIPPED.contains(directive.name()))
+                .forEach(directive -> configuration.add(directive.name(), directive.value(), path)));
+        var state = unit.properties().getOrDefault("LoadState", "loaded");
+        if (!state.equals("loaded")) {
+            configuration.addFault(
+                    "LoadState",
+                    texts.lastEntry().getKey(),
+                    Certainty.CERTAIN,
+                    "systemd cannot start " + unit.unit() + ", whose LoadState is " + state,
+                    state.equals("masked") ? "unmask the unit" : "correct the unit file and its drop-ins");
+            return;
+        }
+        var service = SystemdUnit.tryParseSystemctlShowOutput(unit.formatProperties());
+        service.stream()
+                .flatMap(found -> found.environmentFiles().stream())
+                .forEach(file -> texts.put(file.path(), readText(file.path())));
+        var environment = service.map(found -> found.readEnvironment(texts)).orElse(Map.of());
+        UnaryOperator<String> findFile = word -> texts.reversed().entrySet().stream()
+                .filter(file -> file.getValue().contains(word))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(fragment);
+        service.ifPresent(found -> configuration.addCommandLine(found.expandCommand(environment), findFile));
+        var configFile = configuration.findValue("--config-file");
+        new TreeMap<>(effectiveFlags)
+                .forEach((name, value) -> configuration.add(
+                        "--" + name,
+                        value,
+                        configFile
+                                .or(() -> configuration.find("--" + name).map(ComponentSetting::file))
+                                .orElseGet(() -> findFile.apply(EtcdFlags.toVariableName(name)))));
+        new TreeMap<>(environment).forEach((name, value) -> {
+            boolean becomesFlags =
+                    unit.properties().getOrDefault("ExecStart", "").contains(name) || name.startsWith("ETCD");
+            if (!becomesFlags) {
+                configuration.add("env[" + name + "].value", value, findFile.apply(name + "="));
+            }
+        });
+    }
+
+    private String readText(String path) {
+        return configuration.resources().lookUpFile(path).text().orElse("");
+    }
+}

@@ -1,0 +1,226 @@
+package dev.runbook.etcd.cluster.datadir;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.FileAction;
+import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.PathState;
+import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.step.RunIdentity;
+import dev.runbook.engine.transport.OnlyCopyMarker;
+import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
+import dev.runbook.etcd.cluster.model.MemberDataLocation;
+import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
+import dev.runbook.etcd.cluster.planning.ActionListBuilder;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The paths of a member's new data and the renames that switch to it. All paths are on the file system of the live
+ * data, so that the switch needs only renames and no additional space.
+ *
+ * @param workDirectory the run's directory, which is next to the data directory, or inside it if the data directory is
+ *     a mount point
+ * @param newDataDirectory the new data directory
+ * @param newWalDirectory the new WAL directory, if the member has a separate WAL directory
+ */
+public record RestoreDirectoryLayout(
+        MemberFacts member,
+        String workDirectory,
+        String newDataDirectory,
+        Optional<String> walWorkDirectory,
+        Optional<String> newWalDirectory) {
+    public static RestoreDirectoryLayout of(MemberFacts member, RunIdentity run) {
+        var work = workDirectory(member.data(), run);
+        var walWork = member.walDir()
+                .filter(wal ->
+                        wal.mountPoint() || !wal.path().startsWith(member.data().path() + "/"))
+                .map(wal -> workDirectory(wal, run));
+        return new RestoreDirectoryLayout(
+                member,
+                work,
+                work + "/new",
+                walWork,
+                member.walDir()
+                        .map(_ -> walWork.map(directory -> directory + "/new").orElse(work + "/new-wal")));
+    }
+
+    private static String workDirectory(DataDirectoryFacts data, RunIdentity run) {
+        return data.mountPoint() ? data.path() + "/.runbook-" + run.id() : data.path() + ".runbook-" + run.id();
+    }
+
+    /**
+     * Returns the attributes of a working directory. The account of etcd can traverse the directory, in case etcd is
+     * reconfigured to use the new data in place. The account cannot write to it, because root writes files there.
+     */
+    public PathAttributes workDirectoryAttributes() {
+        return member.data().attributes().uid() == 0
+                ? PathAttributes.PRIVATE_DIRECTORY
+                : new PathAttributes("0711", 0, 0);
+    }
+
+    /** Creates the working directories, and marks them if they will hold the member's current data. */
+    public void createWorkDirectories(ActionListBuilder actions) {
+        createWorkDirectory(actions, workDirectory);
+        walWorkDirectory.ifPresent(directory -> createWorkDirectory(actions, directory));
+    }
+
+    private void createWorkDirectory(ActionListBuilder actions, String directory) {
+        actions.ensureDirectory(directory, workDirectoryAttributes());
+        if (member.data().memberPresent()) {
+            actions.ensureDirectory(OnlyCopyMarker.resolveIn(directory));
+        }
+    }
+
+    /** Gives the new data the owner, mode and security label of the old data. */
+    public void copyDataDirectoryAttributes(ActionListBuilder actions) {
+        copyDataDirectoryAttributes(actions, member.data(), newDataDirectory);
+        member.walDir().ifPresent(wal -> copyDataDirectoryAttributes(actions, wal, newWalDirectory.orElseThrow()));
+    }
+
+    /** Returns the location of the member's data before the run, or empty if the member has no data. */
+    public Optional<MemberDataLocation> findCurrentData() {
+        return member.data().memberPresent()
+                ? Optional.of(new MemberDataLocation(
+                        member.data().path(), member.walDir().map(DataDirectoryFacts::path)))
+                : Optional.empty();
+    }
+
+    /** Returns the directory to which a switch by renaming moves the old data. The directory contains {@code member/}. */
+    public String oldDataDirectory() {
+        return workDirectory + "/old";
+    }
+
+    /** Returns the path of the uploaded snapshot on the host, where it stays until it has been restored. */
+    public String uploadedSnapshotPath() {
+        return workDirectory + "/snapshot.db";
+    }
+
+    /**
+     * Returns whether the data directories can be swapped by renaming. A WAL directory that is a mount point prevents
+     * this.
+     */
+    public boolean canRenameDataDirectories() {
+        return member.walDir().filter(DataDirectoryFacts::mountPoint).isEmpty();
+    }
+
+    /** Returns the actions that move the old data to the run's directory and the new data into place. */
+    public List<Action> buildDataDirectorySwitchActions() {
+        var renames = new ArrayList<Action>();
+        findNestedWalPath()
+                .ifPresent(destination ->
+                        renames.add(new FileAction.MovePath(newWalDirectory.orElseThrow(), destination)));
+        renames.addAll(buildDirectorySwapActions());
+        return renames;
+    }
+
+    /**
+     * Returns the path of the new WAL directory inside the new data directory, if the old WAL directory is inside the
+     * directory that is renamed.
+     */
+    private Optional<String> findNestedWalPath() {
+        var inside = member.data().mountPoint() ? "/member" : "";
+        var renamed = member.data().path() + inside;
+        return member.walDir()
+                .map(DataDirectoryFacts::path)
+                .filter(path -> path.startsWith(renamed + "/"))
+                .map(path -> newDataDirectory + inside + path.substring(renamed.length()));
+    }
+
+    private List<Action> buildDirectorySwapActions() {
+        if (!canRenameDataDirectories()) {
+            throw new IllegalArgumentException("the WAL directory is a mount point and cannot be renamed");
+        }
+        var renames = new ArrayList<Action>();
+        var data = member.data();
+        if (data.mountPoint()) {
+            if (data.memberPresent()) {
+                renames.add(new FileAction.CreateDirectory(oldDataDirectory(), data.attributes()));
+            }
+            addDirectorySwap(
+                    renames,
+                    data.memberPresent(),
+                    data.path() + "/member",
+                    oldDataDirectory() + "/member",
+                    newDataDirectory + "/member");
+        } else {
+            addDirectorySwap(renames, data.present(), data.path(), oldDataDirectory(), newDataDirectory);
+        }
+        if (findNestedWalPath().isEmpty()) {
+            var old = walWorkDirectory.map(directory -> directory + "/old").orElse(workDirectory + "/old-wal");
+            member.walDir()
+                    .ifPresent(wal ->
+                            addDirectorySwap(renames, wal.present(), wal.path(), old, newWalDirectory.orElseThrow()));
+        }
+        return renames;
+    }
+
+    private static void addDirectorySwap(List<Action> renames, boolean present, String path, String old, String fresh) {
+        if (present) {
+            renames.add(new FileAction.MovePath(path, old));
+        }
+        renames.add(new FileAction.MovePath(fresh, path));
+    }
+
+    /** Adds actions that give the member an empty data directory and move the existing data to the run's directory. */
+    public void switchToEmptyDirectory(ActionListBuilder actions) {
+        createWorkDirectories(actions);
+        createDirectoryWithSameAttributes(actions, member.data(), newDataDirectory);
+        if (member.data().mountPoint()) {
+            createDirectoryWithSameAttributes(actions, member.data(), newDataDirectory + "/member");
+        }
+        if (findNestedWalPath().isEmpty()) {
+            member.walDir()
+                    .ifPresent(wal -> createDirectoryWithSameAttributes(actions, wal, newWalDirectory.orElseThrow()));
+        }
+        buildDirectorySwapActions().forEach(actions::add);
+    }
+
+    /** Returns whether an earlier step of the plan has moved the new data directory into place. */
+    public boolean isSwitchedToNewData(PredictedHostState state) {
+        return state.findPathState(member.data().mountPoint() ? newDataDirectory + "/member" : newDataDirectory)
+                .filter(PathState.AbsentPath.class::isInstance)
+                .isPresent();
+    }
+
+    private static void createDirectoryWithSameAttributes(
+            ActionListBuilder actions, DataDirectoryFacts template, String directory) {
+        actions.add(new FileAction.CreateDirectory(directory, template.attributes()));
+        copyDataDirectoryAttributes(actions, template, directory);
+    }
+
+    private static void copyDataDirectoryAttributes(
+            ActionListBuilder actions, DataDirectoryFacts template, String directory) {
+        actions.add(new FileAction.SetFileAttributes(
+                directory, template.attributes(), template.label().map(_ -> template.path())));
+    }
+
+    /** Returns the etcd member that will start on the host, if an earlier step of the plan has restored its data. */
+    public static Optional<RestoredMemberSpec> findRestoredMember(ControlPlaneContext context, MemberFacts member) {
+        var state = context.predictedHostState();
+        var prepared = of(member, context.run()).newDataDirectory();
+        return findRestoredMemberAt(state, member.data().path() + "/member")
+                .or(() -> findRestoredMemberAt(state, member.data().path()))
+                .or(() -> isReferencedByPlannedFile(state, prepared)
+                        ? findRestoredMemberAt(state, prepared)
+                        : Optional.empty());
+    }
+
+    /** Returns the member that a planned restore creates in a directory. */
+    public static Optional<RestoredMemberSpec> findRestoredMemberAt(PredictedHostState state, String path) {
+        return state.findPathState(path)
+                .filter(PathState.Directory.class::isInstance)
+                .flatMap(directory -> ((PathState.Directory) directory).content())
+                .filter(RestoredMemberSpec.class::isInstance)
+                .map(RestoredMemberSpec.class::cast);
+    }
+
+    /** Returns whether a file written by the plan refers to the prepared data directory. */
+    private static boolean isReferencedByPlannedFile(PredictedHostState state, String prepared) {
+        return state.paths().values().stream()
+                .anyMatch(path ->
+                        path instanceof PathState.TextFile file && file.text().contains(prepared));
+    }
+}

@@ -1,0 +1,163 @@
+package dev.runbook.etcd.cluster.facts.gather;
+
+import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
+import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
+import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
+import dev.runbook.etcd.cluster.facts.MemberFacts;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+
+/** Finds the data that earlier runs retained for a member, and copies such as /var/lib/etcd.bak. */
+public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
+    /** The number of copies to read on each host. Reading one transfers up to 64 MB of its write-ahead log. */
+    private static final int MAX_COPIES = 3;
+
+    private static final String RUN_MARKER = ".runbook-";
+
+    /** A directory that may contain member data. {@code run} is present if that run retained the directory. */
+    private record Candidate(String directory, Optional<String> run) {
+        HostQuery createDatabaseQuery() {
+            return new HostQuery.FileStatQuery(directory + "/member/snap/db");
+        }
+    }
+
+    /** Returns the most recently written copies from which a member could start. */
+    List<MemberDataOnDisk.DataCopy> findCopies() throws NodeUnreachableException {
+        return findCopies(_ -> true);
+    }
+
+    /** Returns only the copies that no run has retained. */
+    List<MemberDataOnDisk.DataCopy> findCopiesOfOperator() throws NodeUnreachableException {
+        return findCopies(candidate -> candidate.run().isEmpty());
+    }
+
+    private List<MemberDataOnDisk.DataCopy> findCopies(Predicate<Candidate> isWanted) throws NodeUnreachableException {
+        var newestFirst = listNewestFirst().stream()
+                .filter(isWanted)
+                .filter(candidate -> findModificationTime(candidate).isPresent())
+                .toList();
+        var lastRun = newestFirst.stream()
+                .flatMap(candidate -> candidate.run().stream())
+                .findFirst();
+        var abandonedRun = lastRun.isPresent() && isAbandoned(lastRun.get()) ? lastRun : Optional.<String>empty();
+        var copies = new ArrayList<MemberDataOnDisk.DataCopy>();
+        for (var candidate : newestFirst) {
+            if (copies.size() < MAX_COPIES
+                    && new MemberDataFactCollector(host, candidate.directory(), findWalDirectory(candidate)).collect()
+                            instanceof MemberDataOnDisk.RecoverableData data) {
+                copies.add(new MemberDataOnDisk.DataCopy(
+                        data,
+                        findModificationTime(candidate).orElseThrow(),
+                        candidate.run().isPresent(),
+                        candidate.run().equals(lastRun) ? abandonedRun : Optional.empty()));
+            }
+        }
+        return copies;
+    }
+
+    /** Returns the WAL directories of all copies, newest first. Each is mapped to its run, or else to its data directory. */
+    SequencedMap<String, String> findWalDirectories() throws NodeUnreachableException {
+        var directories = new LinkedHashMap<String, String>();
+        for (var candidate : listNewestFirst()) {
+            directories.put(
+                    findWalDirectory(candidate).orElse(candidate.directory() + "/member/wal"),
+                    candidate.run().orElse(candidate.directory()));
+        }
+        return directories;
+    }
+
+    /** Returns the candidates by the time of their database. Those without a database come last. */
+    private List<Candidate> listNewestFirst() throws NodeUnreachableException {
+        var candidates = listCandidates();
+        host.query(candidates.stream().map(Candidate::createDatabaseQuery).toList());
+        return candidates.stream()
+                .sorted(Comparator.comparing(
+                        candidate -> findModificationTime(candidate).orElse(Instant.MIN), Comparator.reverseOrder()))
+                .toList();
+    }
+
+    private boolean isAbandoned(String run) throws NodeUnreachableException {
+        var node = host.node();
+        if (!node.listRuns().contains(run)) {
+            return false;
+        }
+        var journal = node.readJournal(run);
+        if (journal.holder().filter(holder -> holder.run().equals(run)).isPresent()) {
+            return false;
+        }
+        try {
+            // Without a commit step, the journal of a finished run looks the same.
+            return RunOwnershipTransfer.readStoredPlan(node, run)
+                    .map(stored -> stored.planned().plan())
+                    .filter(plan -> plan.steps().stream().anyMatch(RunPlan.Step::commits))
+                    .filter(plan -> RunOwnershipTransfer.hasInterruptedMember(plan, node.name(), journal))
+                    .isPresent();
+        } catch (IOException e) {
+            // The plan is damaged or has an unknown format, so this version cannot continue the run.
+            return false;
+        }
+    }
+
+    private List<Candidate> listCandidates() throws NodeUnreachableException {
+        var path = member.data().path();
+        var parent = path.substring(0, path.lastIndexOf('/') + 1);
+        var candidates = new ArrayList<Candidate>();
+        for (var name : host.listNames(new HostQuery.DirectoryListingQuery(parent))) {
+            var sibling = parent + name;
+            if (sibling.startsWith(path + RUN_MARKER)) {
+                candidates.add(new Candidate(
+                        sibling + "/old", Optional.of(sibling.substring(path.length() + RUN_MARKER.length()))));
+            } else if (!sibling.equals(path) && (sibling.startsWith(path) || name.contains("etcd"))) {
+                candidates.add(new Candidate(sibling, Optional.empty()));
+            }
+        }
+        // If the data directory is a mount point, a run keeps its directory inside.
+        for (var name : host.listNames(new HostQuery.DirectoryListingQuery(path))) {
+            if (name.startsWith(RUN_MARKER)) {
+                candidates.add(
+                        new Candidate(path + "/" + name + "/old", Optional.of(name.substring(RUN_MARKER.length()))));
+            }
+        }
+        return candidates;
+    }
+
+    /** Returns where a run retained the separate WAL directory of the member, if the member has one. */
+    private Optional<String> findWalDirectory(Candidate candidate) throws NodeUnreachableException {
+        var wal = member.walDir().map(DataDirectoryFacts::path);
+        if (wal.isEmpty()) {
+            return Optional.empty();
+        }
+        var locations = new ArrayList<String>();
+        if (wal.get().startsWith(member.data().path() + "/")) {
+            locations.add(candidate.directory()
+                    + wal.get().substring(member.data().path().length()));
+        }
+        candidate.run().ifPresent(run -> {
+            locations.add(candidate.directory() + "-wal");
+            locations.add(wal.get() + RUN_MARKER + run + "/old");
+        });
+        for (var location : locations) {
+            if (!host.listNames(new HostQuery.DirectoryListingQuery(location)).isEmpty()) {
+                return Optional.of(location);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Instant> findModificationTime(Candidate candidate) {
+        return host.getResult(candidate.createDatabaseQuery(), HostQueryResult.PathInfo.class)
+                .map(HostQueryResult.PathInfo::modified);
+    }
+}

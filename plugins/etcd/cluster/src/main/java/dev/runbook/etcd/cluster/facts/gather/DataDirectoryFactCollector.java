@@ -1,0 +1,88 @@
+package dev.runbook.etcd.cluster.facts.gather;
+
+import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.PathAttributes;
+import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
+import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Gathers the facts of a data or WAL directory, which may be missing. */
+public record DataDirectoryFactCollector(CachingHostQueryClient host) {
+    private static final Set<String> MEMORY_FILE_SYSTEMS = Set.of("tmpfs", "ramfs");
+
+    /**
+     * Gathers the facts about a data or WAL directory. {@code subdirectory} names the first subdirectory that etcd
+     * creates there, or is an empty string.
+     */
+    public DataDirectoryFacts collect(String path, String subdirectory, String wal) throws NodeUnreachableException {
+        var stat = new HostQuery.FileStatQuery(path);
+        var insideStat = new HostQuery.FileStatQuery(subdirectory.isEmpty() ? path : path + "/" + subdirectory);
+        var database = new HostQuery.FileStatQuery(path + "/member/snap/db");
+        var walSize = new HostQuery.DirectorySizeQuery(wal);
+        var free = new HostQuery.FreeSpaceQuery(path);
+        var parentLocation = new HostQuery.RealPathQuery(path.substring(0, Math.max(1, path.lastIndexOf('/'))));
+        var mounts = new HostQuery.MountStateQuery(wal);
+        host.query(List.of(
+                stat, insideStat, database, walSize, free, mounts, parentLocation, new HostQuery.RealPathQuery(path)));
+        if (!host.getResolvedPath(path).equals(path)) {
+            // Follow the symbolic link, because a restore renames the target on its own disk and keeps the link.
+            return collect(host.getResolvedPath(path), subdirectory, wal);
+        }
+        var info = host.getResult(stat, HostQueryResult.PathInfo.class);
+        var parent = new HostQuery.FileStatQuery(path.substring(0, Math.max(1, path.lastIndexOf('/'))));
+        if (info.isEmpty()) {
+            host.query(List.of(parent));
+        }
+        var mountState = host.getResult(mounts, HostQueryResult.MountState.class);
+        return new DataDirectoryFacts(
+                path,
+                info.isPresent(),
+                info.map(HostQueryResult.PathInfo::attributes)
+                        .orElseGet(() -> deriveOwnershipFromParentDirectory(parent)),
+                info.map(HostQueryResult.PathInfo::mountPoint).orElse(false),
+                info.flatMap(HostQueryResult.PathInfo::label),
+                host.getFileSize(database),
+                host.getByteCount(walSize),
+                host.getByteCount(free),
+                host.getResult(insideStat) instanceof HostQueryResult.PathInfo,
+                host.getResult(database) instanceof HostQueryResult.PathInfo
+                        ? findTemporaryDatabases(path + "/member/snap")
+                        : Optional.empty(),
+                mountState.flatMap(HostQueryResult.MountState::missing),
+                mountState.map(HostQueryResult.MountState::type).filter(MEMORY_FILE_SYSTEMS::contains));
+    }
+
+    /**
+     * Finds the temporary db.tmp.* files that etcd leaves behind after a defragmentation. Returns empty if the
+     * directory cannot be listed.
+     */
+    private Optional<Map<String, Long>> findTemporaryDatabases(String directory) throws NodeUnreachableException {
+        var sizes = new TreeMap<String, Long>();
+        if (host.queryUncached(new HostQuery.DirectoryListingQuery(directory))
+                instanceof HostQueryResult.NameList(var names)) {
+            for (var name : names) {
+                var path = directory + "/" + name;
+                if (name.matches("db\\.tmp\\.\\d+")
+                        && host.queryUncached(new HostQuery.DirectorySizeQuery(path))
+                                instanceof HostQueryResult.ByteCount(var allocated)) {
+                    sizes.put(path, allocated);
+                }
+            }
+        }
+        return sizes.isEmpty() ? Optional.empty() : Optional.of(sizes);
+    }
+
+    /** Returns the attributes for a missing directory, which is assumed to have had the same owner as its parent. */
+    private PathAttributes deriveOwnershipFromParentDirectory(HostQuery.FileStatQuery parent) {
+        return host.getResult(parent, HostQueryResult.PathInfo.class)
+                .map(HostQueryResult.PathInfo::attributes)
+                .map(parentAttributes -> new PathAttributes("0700", parentAttributes.uid(), parentAttributes.gid()))
+                .orElse(new PathAttributes("0700", 0, 0));
+    }
+}

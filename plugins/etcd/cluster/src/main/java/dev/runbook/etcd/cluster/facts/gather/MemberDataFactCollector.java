@@ -1,0 +1,214 @@
+package dev.runbook.etcd.cluster.facts.gather;
+
+import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
+import dev.runbook.etcd.cluster.model.MemberDataFiles;
+import dev.runbook.etcd.core.bbolt.CorruptPageException;
+import dev.runbook.etcd.core.bbolt.RemoteBboltFile;
+import dev.runbook.etcd.core.copies.DataFingerprint;
+import dev.runbook.etcd.core.copies.DatabaseSampler;
+import dev.runbook.etcd.core.wal.WalTailReader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Determines how recent an unreachable member's data is from its consistent index and the end of its WAL. */
+public final class MemberDataFactCollector {
+    /** The number of 4 KiB file blocks to read per query, for a response of 4 MiB. */
+    private static final int BLOCKS_PER_QUERY = 1024;
+
+    /** Matches a WAL segment name: the sequence number and first index (etcd: server/storage/wal/util.go). */
+    static final Pattern SEGMENT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.wal");
+
+    private static final Pattern SNAPSHOT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.snap");
+
+    private final CachingHostQueryClient host;
+    private final String directory;
+    private final String walDirectory;
+
+    MemberDataFactCollector(CachingHostQueryClient host, String directory, Optional<String> walDirectory) {
+        this.host = host;
+        this.directory = directory;
+        this.walDirectory = walDirectory.orElse(directory + "/member/wal");
+    }
+
+    /** Thrown when a member's data files are missing or corrupt, so that etcd could not start from them. */
+    private static final class IncompleteDataException extends Exception {
+        IncompleteDataException(String reason) {
+            super(reason);
+        }
+    }
+
+    MemberDataOnDisk collect() throws NodeUnreachableException {
+        try {
+            return read();
+        } catch (IncompleteDataException | CorruptPageException e) {
+            return new MemberDataOnDisk.UnrecoverableData(directory, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private MemberDataOnDisk read() throws NodeUnreachableException, IncompleteDataException {
+        var path = directory + "/member/snap/db";
+        var database = openDatabase(path);
+        long applied = decodeLong(database.readValue("meta", "consistent_index"));
+        var segments = listMatchingNames(walDirectory, SEGMENT);
+        if (segments.isEmpty()) {
+            throw new IncompleteDataException("the WAL directory " + walDirectory + " contains no WAL files");
+        }
+        var tail = readWalTail(segments);
+        var log = tail.getLogEnd();
+        var revision = readRevision(database);
+        long known = revision.orElse(1L);
+        var content = DatabaseSampler.sampleWrites(database, known)
+                .map(writes -> new DataFingerprint(
+                        Long.toHexString(log.clusterId()),
+                        known,
+                        known + Math.max(0, tail.getLastWriteIndex() - applied),
+                        Optional.of(new DataFingerprint.LogPosition(log.term(), log.index())),
+                        Optional.empty(),
+                        Optional.of(writes)));
+        var snapshots = listMatchingNames(directory + "/member/snap", SNAPSHOT);
+        var size = new HostQuery.FileStatQuery(path);
+        var logSize = new HostQuery.DirectorySizeQuery(walDirectory);
+        host.query(List.of(size, logSize));
+        return new MemberDataOnDisk.RecoverableData(
+                new MemberDataFiles(
+                        directory,
+                        walDirectory,
+                        segments.getLast(),
+                        log.offset(),
+                        HexFormat.of().formatHex(log.encodeHardStateWithLatestCommitIndex()),
+                        database.metaBytes()),
+                Long.toHexString(log.memberId()),
+                Long.toHexString(log.clusterId()),
+                log.term(),
+                log.index(),
+                log.commit(),
+                applied,
+                snapshots.isEmpty() ? 0 : parseIndex(SNAPSHOT, snapshots.getLast()),
+                host.getFileSize(size),
+                host.getByteCount(logSize),
+                log.damaged(),
+                revision,
+                content,
+                Optional.empty());
+    }
+
+    /** Reads the revision as etcd does at startup. A compaction may have removed the key with the last revision. */
+    private static Optional<Long> readRevision(RemoteBboltFile<NodeUnreachableException> database)
+            throws NodeUnreachableException {
+        try {
+            return Stream.of(database.readLastKey("key"), database.readValue("meta", "finishedCompactRev"))
+                    .flatMap(Optional::stream)
+                    .filter(bytes -> bytes.length > Long.BYTES)
+                    .map(bytes -> ByteBuffer.wrap(bytes).getLong())
+                    .max(Long::compare);
+        } catch (CorruptPageException e) {
+            // The data may still be the only data that is left, so it is reported with an unknown revision.
+            return Optional.empty();
+        }
+    }
+
+    private RemoteBboltFile<NodeUnreachableException> openDatabase(String path)
+            throws NodeUnreachableException, IncompleteDataException {
+        if (readBlocks(path, 0, 1).length == 0) {
+            throw new IncompleteDataException("the database " + path + " is missing, empty or unreadable");
+        }
+        return RemoteBboltFile.open((offset, length) -> {
+            long first = offset / HostQuery.FileBlocksQuery.BLOCK_BYTES;
+            return readBlocks(
+                    path,
+                    first,
+                    Math.toIntExact((offset + length - 1) / HostQuery.FileBlocksQuery.BLOCK_BYTES - first + 1));
+        });
+    }
+
+    /** Finds the end of the WAL. If the newest segment has no entries yet, the previous segment is read too. */
+    private WalTailReader readWalTail(List<String> segments) throws NodeUnreachableException, IncompleteDataException {
+        var tail = new WalTailReader();
+        read(tail, segments.getLast());
+        if (tail.getLogEnd().index() == 0 && segments.size() > 1) {
+            tail = new WalTailReader();
+            read(tail, segments.get(segments.size() - 2));
+            tail.startNextSegment();
+            read(tail, segments.getLast());
+        }
+        if (tail.getLogEnd().index() == 0) {
+            throw new IncompleteDataException("the write-ahead log in " + walDirectory + " contains no complete entry");
+        }
+        return tail;
+    }
+
+    private void read(WalTailReader log, String segment) throws NodeUnreachableException {
+        byte[] chunk;
+        long first = 0;
+        do {
+            chunk = readBlocks(walDirectory + "/" + segment, first, BLOCKS_PER_QUERY);
+            first += BLOCKS_PER_QUERY;
+        } while (chunk.length > 0 && log.readChunk(chunk));
+    }
+
+    private byte[] readBlocks(String path, long first, int count) throws NodeUnreachableException {
+        return host.queryUncached(new HostQuery.FileBlocksQuery(path, first, count))
+                        instanceof HostQueryResult.BinaryContent content
+                ? content.toByteArray()
+                : new byte[0];
+    }
+
+    private List<String> listMatchingNames(String path, Pattern pattern) throws NodeUnreachableException {
+        var names = host.listNames(new HostQuery.DirectoryListingQuery(path));
+        return names.stream().filter(pattern.asMatchPredicate()).toList();
+    }
+
+    static long parseIndex(Pattern pattern, String name) {
+        var matcher = pattern.matcher(name);
+        return matcher.matches() ? Long.parseUnsignedLong(matcher.group(1), 16) : 0;
+    }
+
+    private static long decodeLong(Optional<byte[]> value) {
+        return value.filter(bytes -> bytes.length == Long.BYTES)
+                .map(bytes -> ByteBuffer.wrap(bytes).getLong())
+                .orElse(0L);
+    }
+
+    /**
+     * Adds facts about a copy of an etcd data directory to the cluster facts. Does nothing if its host has no facts.
+     */
+    public static ClusterFacts addMemberDataFacts(
+            ClusterFacts facts, NodeSet fleet, ClusterFactRequest.MemberDataRequest request) {
+        var host = facts.hosts().get(request.host());
+        if (host == null) {
+            return facts;
+        }
+        var all = new ArrayList<>(host.surviving().orElse(List.of()));
+        all.add(readMemberDataOnHost(
+                fleet,
+                host,
+                request.location().dataDirectory(),
+                request.location().walDirectory()));
+        return facts.withHost(host.withMemberDataOnDisk(all));
+    }
+
+    /** Reads the member data in a directory. A failed connection is reported as unrecoverable data. */
+    public static MemberDataOnDisk readMemberDataOnHost(
+            NodeSet fleet, HostFacts host, String directory, Optional<String> walDirectory) {
+        try {
+            return new MemberDataFactCollector(
+                            new CachingHostQueryClient(fleet.node(host.host())), directory, walDirectory)
+                    .collect();
+        } catch (NodeUnreachableException e) {
+            return new MemberDataOnDisk.UnrecoverableData(directory, String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package dev.runbook.etcd.cluster.facts.gather;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.client.EtcdMemberClient;
+import dev.runbook.etcd.cluster.client.MemberComparison;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
+import dev.runbook.etcd.cluster.facts.MemberDataOnDisk.DataCopy;
+import dev.runbook.etcd.cluster.facts.MemberDataOnDisk.RecoverableData;
+import dev.runbook.etcd.core.copies.DataFingerprint;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Reads the evidence with which the members that have a leader are compared, with each other and with other copies. */
+public record RunningClusterReader(NodeSet fleet, ClusterFacts facts) {
+    /** Returns the hosts of the largest cluster that has a leader. A member that runs alone may have that cluster's ID. */
+    private List<HostFacts> listServingHosts() {
+        return facts.hosts().values().stream()
+                .filter(host -> host.findMemberStatusIfLeaderKnown().isPresent())
+                .collect(Collectors.groupingBy(
+                        host -> host.memberStatus()
+                                .map(status -> List.of(
+                                        status.clusterId(), status.members().size() == 1)),
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .values()
+                .stream()
+                .max(Comparator.comparingInt(List::size))
+                .orElse(List.of());
+    }
+
+    private EtcdMemberClient open(String host) throws NodeUnreachableException, MemberUnreachableException {
+        return EtcdMemberClient.open(
+                fleet.node(host), facts.of(host).member().orElseThrow().access());
+    }
+
+    public MemberComparison compareMembers() {
+        return MemberComparison.compare(
+                listServingHosts().stream().map(HostFacts::host).toList(), this::open);
+    }
+
+    /** Returns the cluster's evidence that is comparable with another copy, or empty if no member has a leader. */
+    public Optional<DataFingerprint> readFingerprint(DataFingerprint other) {
+        // A follower may not have applied the last writes of the other copy yet.
+        return listServingHosts().stream()
+                .max(Comparator.comparing(HostFacts::isLeader))
+                .map(host -> {
+                    try (var member = open(host.host())) {
+                        return MemberComparison.readFingerprint(member, other);
+                    } catch (NodeUnreachableException | MemberUnreachableException e) {
+                        // Without samples, the relation of the copies is unknown.
+                        var status = host.memberStatus().orElseThrow();
+                        return DataFingerprint.ofRevision(status.clusterId(), status.revision());
+                    }
+                });
+    }
+
+    /**
+     * Adds the data on disk that a running cluster may lack, with the cluster's evidence. That is the data of each member
+     * without a leader. If the cluster has never stored a key, it is also the copies next to each data directory.
+     */
+    public ClusterFacts addDataOutsideCluster() {
+        var serving = listServingHosts();
+        boolean isEmpty = serving.stream()
+                .allMatch(host -> host.memberStatus().orElseThrow().revision() <= 1);
+        var result = facts;
+        for (var host : serving.isEmpty() ? List.<HostFacts>of() : facts.hosts().values()) {
+            boolean serves = host.findMemberStatusIfLeaderKnown().isPresent();
+            if (isEmpty || !serves) {
+                var found = (host.surviving().isPresent()
+                                ? host
+                                : ClusterFactCollector.addMemberDataOnDisk(fleet, host))
+                        .surviving().orElse(List.of()).stream()
+                                .filter(data -> !serves || data instanceof DataCopy)
+                                .map(data -> switch (data) {
+                                    case RecoverableData own -> addCluster(own);
+                                    case DataCopy copy
+                                    when isEmpty && !copy.retained() ->
+                                        new DataCopy(
+                                                addCluster(copy.data()), copy.modified(), false, copy.abandonedRun());
+                                    case MemberDataOnDisk other -> other;
+                                })
+                                .toList();
+                result = found.isEmpty() ? result : result.withHost(host.withMemberDataOnDisk(found));
+            }
+        }
+        return result;
+    }
+
+    /**
+     * Adds the copies next to the data directories of serving members, if the cluster seems to have started anew without
+     * them: a copy has come further than the cluster, and has no write in common with it.
+     */
+    public ClusterFacts addCopiesAheadOfCluster() {
+        var result = facts;
+        for (var host : listServingHosts()) {
+            if (host.surviving().isEmpty() && host.member().isPresent()) {
+                var ahead = findCopiesAhead(host);
+                result = ahead.isEmpty() ? result : result.withHost(host.withMemberDataOnDisk(ahead));
+            }
+        }
+        return result;
+    }
+
+    private List<MemberDataOnDisk> findCopiesAhead(HostFacts host) {
+        var member = host.member().orElseThrow();
+        try {
+            return new DataCopyFinder(new CachingHostQueryClient(fleet.node(host.host())), member)
+                    .findCopiesOfOperator().stream()
+                            .map(copy ->
+                                    new DataCopy(addCluster(copy.data()), copy.modified(), false, Optional.empty()))
+                            .filter(copy -> copy.data().cluster().stream()
+                                    .anyMatch(
+                                            running -> copy.data().fingerprint().isAheadOf(running)
+                                                    && !running.sharesWriteWith(
+                                                            copy.data().fingerprint())))
+                            .collect(Collectors.toList());
+        } catch (NodeUnreachableException e) {
+            return List.of(
+                    new MemberDataOnDisk.UnrecoverableData(member.data().path(), String.valueOf(e.getMessage())));
+        }
+    }
+
+    private RecoverableData addCluster(RecoverableData data) {
+        return data.withCluster(readFingerprint(data.fingerprint()));
+    }
+}

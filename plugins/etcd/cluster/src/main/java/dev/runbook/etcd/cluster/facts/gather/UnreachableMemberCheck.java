@@ -1,0 +1,66 @@
+package dev.runbook.etcd.cluster.facts.gather;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.MemberStatusResult;
+import dev.runbook.etcd.core.identity.PeerUrl;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks that etcd is not running on the hosts that the user declared unreachable. These hosts are probed from the host
+ * of another etcd member.
+ */
+public final class UnreachableMemberCheck {
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+    private UnreachableMemberCheck() {}
+
+    /** Probes the members that are supposed to be down, and reports an error for each one that is still running. */
+    public static ClusterFacts checkExcludedMembersAreDown(NodeSet fleet, ClusterFacts facts) {
+        var probingHost = facts.hosts().values().stream()
+                .filter(host -> host.member().isPresent())
+                .findFirst();
+        if (facts.unreachable().isEmpty() || probingHost.isEmpty()) {
+            return facts;
+        }
+        var node = fleet.node(probingHost.get().host());
+        var problems = new ArrayList<>(probingHost.get().problems());
+        facts.findMembersOnOtherHosts().forEach(member -> problems.addAll(checkExcludedMemberIsDown(node, member)));
+        return facts.withHost(probingHost.get().withProblems(problems));
+    }
+
+    private static List<Problem> checkExcludedMemberIsDown(Node node, MemberStatusResult.ClusterMember member) {
+        return member.peerUrls().stream()
+                .filter(url -> isPeerPortResponding(node, new PeerUrl(url)))
+                .map(url -> Problem.onHost(
+                        node.name(),
+                        "excluded-member-running",
+                        "member " + member.name() + " is responding at " + url
+                                + ", although it does not run on any reachable host; it would still have the"
+                                + " old data after the restore",
+                        "make the host reachable and run without --unreachable. If that is not possible, make"
+                                + " sure that etcd and the API server on the host are stopped right before you"
+                                + " start the restore, for example by powering off the host"))
+                .toList();
+    }
+
+    private static boolean isPeerPortResponding(Node node, PeerUrl url) {
+        try {
+            return node.evaluateProbe(
+                            new ControlPlaneProbe.PeerPortOpenProbe(url.host(), url.port(), url.usesTls()),
+                            PROBE_TIMEOUT)
+                    instanceof ProbeResult.ProbeSuccess;
+        } catch (NodeUnreachableException e) {
+            // The host that runs the probe has become unreachable. A later check reports that error before the run
+            // starts.
+            return false;
+        }
+    }
+}

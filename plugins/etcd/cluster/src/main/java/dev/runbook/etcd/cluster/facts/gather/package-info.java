@@ -1,0 +1,5 @@
+/** Gathers facts from hosts and snapshot files, without changing anything or making decisions. */
+@NullMarked
+package dev.runbook.etcd.cluster.facts.gather;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Gathers facts from hosts and snapshot files, without changing anything or making decisions. */
-@NullMarked
-package dev.runbook.etcd.cluster.gather;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,85 @@
+package dev.runbook.etcd.cluster.snapshot;
+
+import dev.runbook.api.model.BackupStoreFile;
+import dev.runbook.api.step.RemoteFileResolver;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Provides access to the backups that fetched files belong to. A {@link RemoteFileResolver} that reads backup stores also
+ * implements this interface. The defaults describe ordinary local files.
+ */
+public interface BackupResolver {
+    /** Returns the backups of a resolver. There are none if the resolver does not read backup stores. */
+    static BackupResolver of(RemoteFileResolver remote) {
+        return remote instanceof BackupResolver backups ? backups : new BackupResolver() {};
+    }
+
+    /** Returns the path of the uncompressed content of a fetched file, which may be a separate copy. */
+    default Path resolveUncompressedPath(Path local) {
+        return local;
+    }
+
+    /** Returns the backup store location of a downloaded file, if hosts can download the same bytes from there. */
+    default Optional<BackupStoreFile> findBackupStoreLocation(Path local) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns whether etcd snapshots are downloaded to the controller. If they are not, a backup stays in the backup
+     * store, and the precautionary snapshot that precedes a restore stays on the host that saved it.
+     */
+    default boolean shouldDownloadSnapshotsToController() {
+        return true;
+    }
+
+    /** Returns the backup location or compressed file that a temporary copy came from, or the path of any other file. */
+    default String describeOrigin(Path local) {
+        return local.toString();
+    }
+
+    /** Returns the facts about a snapshot that is not downloaded, as recorded in its backup manifest. */
+    default Optional<SnapshotFacts> readFactsFromManifest(Path local) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns each host's tar archive from the backup that contains a downloaded snapshot. Returns an empty map if the
+     * file is not part of a backup.
+     */
+    default SortedMap<String, byte[]> readHostArchives(Path local) throws IOException {
+        return new TreeMap<>();
+    }
+
+    /**
+     * Returns the names of the backups in a store that contain a snapshot, oldest first.
+     *
+     * @throws IOException if the store cannot be read
+     */
+    default List<String> listBackups(String store) throws IOException {
+        throw new IOException("this command has no access to backup stores");
+    }
+
+    /** Verifies the signature of the host files in a backup. The path is the backup's snapshot or a host's archive. */
+    default SignatureStatus verifyBackupSignature(Path local) {
+        return new SignatureStatus.UnverifiedSignature();
+    }
+
+    /** A backup in a store, which is downloaded to {@code local} when that path is first read. */
+    record StoredSnapshot(Path local, Instant taken, long revision, String clusterId) {}
+
+    /** Returns whether a path stands for a whole backup store, as opposed to one backup or file. */
+    default boolean isStore(Path local) {
+        return false;
+    }
+
+    /** Returns the backups of the store that a path stands for, newest first. Fails if there are none. */
+    default List<StoredSnapshot> listSnapshots(Path store) throws IOException {
+        throw new IOException("this command has no access to backup stores");
+    }
+}

@@ -1,5 +1,0 @@
-/** Derives the host prerequisites of static pods from their manifests and flags. Does not access any host. */
-@NullMarked
-package dev.runbook.etcd.cluster.staticpod;
-
-import org.jspecify.annotations.NullMarked;

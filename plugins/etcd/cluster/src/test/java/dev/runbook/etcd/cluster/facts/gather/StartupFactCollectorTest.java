@@ -1,0 +1,195 @@
+package dev.runbook.etcd.cluster.facts.gather;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.LocalBinaries;
+import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.facts.SystemdUnitFacts;
+import dev.runbook.api.model.PathAttributes;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.engine.runtime.facts.FileFacts;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.local.LocalTransport;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.engine.transport.shell.script.ShellSettings;
+import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.client.UnreachableMemberDialer;
+import dev.runbook.etcd.cluster.facts.ManifestDirectory;
+import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
+import dev.runbook.etcd.core.client.TestPki;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the startup prerequisites of a pod and a unit against the local file system. */
+@Timeout(60)
+class StartupFactCollectorTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** A fake crictl that behaves like containerd, which lists all images regardless of the requested name. */
+    private static final String CRICTL = """
+        case "$*" in
+            *" images"*) printf '%s\n' 'IMAGE TAG IMAGE-ID SIZE' 'registry.example/pause 3.10 1 1MB' ;;
+            *" inspecti registry.example/etcd:3.5") echo '{"status": {}}' ;;
+            *) echo "no such image \"$4\" present" >&2; exit 1 ;;
+        esac
+        """;
+
+    @TempDir
+    private Path directory;
+
+    private Node node;
+    private Path pki;
+
+    @BeforeEach
+    void open() throws Exception {
+        LocalBinaries.require("openssl");
+        pki = Files.createDirectory(directory.resolve("pki"));
+        TestPki.create(pki);
+        Files.writeString(directory.resolve("controller.conf"), "users:\n- user:\n    client-key: /pki/client.key\n");
+        installScript("crictl", CRICTL);
+        installScript("nice", "exit 0");
+        node = new RemoteShellNode(
+                "cp1",
+                "root",
+                new PrivilegeEscalation.NoPrivilegeEscalation(),
+                LocalTransport::new,
+                ShellSettings.forDirectory(directory + "/state", directory.toString()),
+                UnreachableMemberDialer.INSTANCE);
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private void installScript(String name, String script) throws IOException {
+        Files.writeString(directory.resolve(name), "#!/bin/sh\n" + script);
+        Files.setPosixFilePermissions(directory.resolve(name), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    /** Returns an etcd static pod manifest in which volumes have different paths in the container and on the host. */
+    private ManifestDirectory etcdManifest(String image) {
+        var text = """
+            apiVersion: v1
+            kind: Pod
+            spec:
+              containers:
+              - name: etcd
+                image: %1$s
+                command: [etcd, --cert-file=/pki/server.crt, --key-file, /pki/server.key, --data-dir=/data,
+                  --authorization-kubeconfig=/etc/controller.conf, --log-file=/var/log/none, --in-image-file=/in/image]
+                volumeMounts:
+                - {name: pki, mountPath: /pki/}
+                - {name: conf, mountPath: /etc/controller.conf}
+              volumes:
+              - {name: pki, hostPath: {path: %2$s/pki, type: Directory}}
+              - {name: conf, hostPath: {path: %2$s/controller.conf, type: FileOrCreate}}
+              - {name: made, hostPath: {path: %2$s/none, type: DirectoryOrCreate}}
+              - {name: unchecked, hostPath: {path: %2$s/nothing}}
+              - {name: socket, hostPath: {path: %2$s/socket, type: Socket}}
+            ---
+            """.formatted(image, directory);
+        var file = new FileFacts("/manifests/etcd.yaml", text, new PathAttributes("0600", 0, 0));
+        return new ManifestDirectory("/manifests", List.of(file), List.of(), Optional.empty());
+    }
+
+    private SortedMap<String, String> findMissing(Optional<ManifestDirectory> pods, SystemdUnitFacts... units)
+            throws Exception {
+        var byName = new TreeMap<String, SystemdUnitFacts>();
+        List.of(units).forEach(unit -> byName.put(unit.unit(), unit));
+        var lacking = new TreeMap<String, String>();
+        for (var found : StartupFactCollector.collectStartupFacts(node, pods, byName, Optional.empty())
+                .needs()) {
+            found.unmetReason()
+                    .ifPresent(why -> lacking.put(
+                            found.requirement().component() + " "
+                                    + found.requirement().describe().replace(directory + "/", ""),
+                            why.replace(directory + "/", "")));
+        }
+        return lacking;
+    }
+
+    @Test
+    void reportsMissingPodVolumesFilesKeysAndImage() throws Exception {
+        var pod = Optional.of(etcdManifest("registry.example/etcd:3.5"));
+        assertThat(findMissing(pod)).isEqualTo(Map.of("etcd socket", "the path does not exist"));
+
+        Files.move(pki.resolve("server.key"), pki.resolve("aside"));
+        Files.delete(pki.resolve("client.key"));
+        assertThat(findMissing(Optional.of(etcdManifest("registry.example/etcd:3.6"))))
+                .isEqualTo(Map.of(
+                        "etcd socket", "the path does not exist",
+                        "etcd pki/server.key", "the path does not exist",
+                        "etcd pki/client.key", "the path does not exist",
+                        "etcd image registry.example/etcd:3.6", "the image is not present in the container runtime"));
+
+        Files.move(pki.resolve("ca.key"), pki.resolve("server.key"));
+        Files.createSymbolicLink(pki.resolve("client.key"), Path.of("gone"));
+        Files.write(pki.resolve("server.crt"), new byte[0]);
+        assertThat(findMissing(pod))
+                .containsEntry("etcd pki/client.key", "the path is a dangling symbolic link")
+                .containsEntry("etcd pki/server.crt", "the file is empty");
+    }
+
+    @Test
+    void reportsKeyThatDoesNotMatchCertificate() throws Exception {
+        Files.copy(pki.resolve("ca.crt"), pki.resolve("server.crt"), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+        assertThat(findMissing(Optional.of(etcdManifest("registry.example/etcd:3.5"))))
+                .containsEntry("etcd pki/server.key", "the key does not match the certificate (pki/server.crt)");
+    }
+
+    @Test
+    void reportsMissingPrerequisitesOfSystemdUnit() throws Exception {
+        var environment = Files.writeString(directory.resolve("env"), "ARGS='--client-ca-file=/none/ca.crt --v=2'\n");
+        var unit = new SystemdUnitFacts(
+                "kube-apiserver.service",
+                Map.of(
+                        "ActiveState", "active",
+                        "FragmentPath", directory + "/kube-apiserver.service",
+                        "EnvironmentFiles",
+                                environment + " (ignore_errors=no)\n/none/env (ignore_errors=no)\n"
+                                        + "/none/optional (ignore_errors=yes)",
+                        "ExecStart",
+                                "{ path=" + directory + "/nice ; argv[]=nice -n 5 /none/kube-apiserver $ARGS"
+                                        + " --tls-cert-file=${CERT} ; ignore_errors=no ; start_time=[n/a] }",
+                        "Environment", "\"CERT=/none/my pki/tls.crt\""),
+                false);
+        assertThat(findMissing(Optional.empty(), unit).keySet())
+                .containsExactlyInAnyOrder(
+                        "kube-apiserver kube-apiserver.service",
+                        "kube-apiserver /none/env",
+                        "kube-apiserver /none/kube-apiserver",
+                        "kube-apiserver /none/ca.crt",
+                        "kube-apiserver /none/my pki/tls.crt");
+    }
+
+    /** Tests the probe that checks the startup prerequisites again at run time. */
+    @Test
+    void reportsFirstMissingPrerequisiteInProbeResult() throws Exception {
+        var needs = StartupFactCollector.collectStartupFacts(
+                        node, Optional.of(etcdManifest("registry.example/etcd:3.5")), Map.of(), Optional.empty())
+                .needs()
+                .stream()
+                .filter(found -> found.unmetReason().isEmpty())
+                .map(StartupPrerequisite::requirement)
+                .toList();
+        assertThat(node.evaluateProbe(new ControlPlaneProbe.StartupRequirementsProbe(needs), TIMEOUT))
+                .isEqualTo(new ProbeResult.ProbeSuccess());
+        Files.delete(pki.resolve("server.key"));
+        assertThat(node.evaluateProbe(new ControlPlaneProbe.StartupRequirementsProbe(needs), TIMEOUT))
+                .isEqualTo(new ProbeResult.ProbeFailure(pki + "/server.key: the path does not exist"));
+    }
+}

@@ -1,0 +1,218 @@
+package dev.runbook.etcd.objects.history;
+
+import dev.runbook.etcd.core.history.LoggedChange;
+import dev.runbook.etcd.core.history.ObjectState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Changes that a user perceives as one event, together with the deletions that they caused. */
+public final class ChangeGroup {
+    private static final int MAX_KEYS = 20;
+
+    /** The clients that may have changed any object, in addition to the object's oldest field manager. */
+    private static final Set<String> GENERAL_CLIENTS = Set.of("kubectl", "runbook");
+
+    private final List<ObjectChange> changes = new ArrayList<>();
+    private final List<ObjectChange> consequences = new ArrayList<>();
+    private final Map<String, ObjectChange> latestByKey = new HashMap<>();
+    private final boolean repetitive;
+    private String client = "";
+    private ObjectChange anchor;
+    private LoggedChange last;
+
+    ChangeGroup(ObjectChange first, boolean repetitive) {
+        this.repetitive = repetitive;
+        anchor = first;
+        last = first.change();
+    }
+
+    void add(ObjectChange next) {
+        changes.add(next);
+        latestByKey.put(next.change().key(), next);
+        client = client.isEmpty() ? next.client() : client;
+        anchor = next.type() == ObjectChange.Type.CREATED && !next.manager().isEmpty() ? anchor : next;
+        last = next.change();
+    }
+
+    void addConsequence(ObjectChange deletion) {
+        consequences.add(deletion);
+        last = deletion.change();
+    }
+
+    void extendTo(LoggedChange change) {
+        last = change;
+    }
+
+    /**
+     * Returns the change from which a pause is measured. New objects do not prolong a group of other changes, because
+     * a client that creates objects all the time would join unrelated events.
+     */
+    LoggedChange findStartOfPause(ObjectChange next) {
+        return next.type() == ObjectChange.Type.CREATED && anchor.type() == ObjectChange.Type.CREATED
+                ? last
+                : anchor.change();
+    }
+
+    /** Returns whether one client may have made this group's changes and the next change. */
+    boolean canHaveSameClient(ObjectChange next) {
+        if (repetitive
+                || first().object().resource().isEmpty()
+                        != next.change().object().resource().isEmpty()) {
+            return false;
+        }
+        if (client.isEmpty() == next.client().isEmpty()) {
+            return client.equals(next.client());
+        }
+        var known = client + next.client();
+        return GENERAL_CLIENTS.contains(known)
+                || ObjectState.of((client.isEmpty() ? anchor : next).lastValue())
+                                .managers()
+                                .indexOf(known)
+                        == 0;
+    }
+
+    /** Returns whether the next change replaces a result of this group, so that a user may want the state between them. */
+    boolean isSupersededBy(ObjectChange next) {
+        var object = next.change().object();
+        if (next.type() == ObjectChange.Type.DELETED
+                && object.canContainObjects()
+                && changes.stream()
+                        .filter(each -> each.type() == ObjectChange.Type.CREATED)
+                        .map(each -> each.change().object())
+                        .anyMatch(created ->
+                                object.equals(created.toNamespaceKey()) || object.equals(created.toDefinitionKey()))) {
+            return true;
+        }
+        var earlier = latestByKey.get(next.change().key());
+        return earlier != null
+                && (earlier.fields().isEmpty()
+                        || !Collections.disjoint(
+                                earlier.fields().get(), next.fields().orElse(List.of())));
+    }
+
+    public LoggedChange first() {
+        return changes.getFirst().change();
+    }
+
+    public LoggedChange last() {
+        return last;
+    }
+
+    /** Returns the changes that clients requested, oldest first. */
+    public List<ObjectChange> changes() {
+        return Collections.unmodifiableList(changes);
+    }
+
+    /** Returns the deletions of the objects that a deleted object contained or controlled. */
+    public List<ObjectChange> consequences() {
+        return Collections.unmodifiableList(consequences);
+    }
+
+    public boolean has(ObjectChange.Type type) {
+        return changes.stream().anyMatch(change -> change.type() == type);
+    }
+
+    public boolean onlyCreates() {
+        return !has(ObjectChange.Type.DELETED) && !has(ObjectChange.Type.CHANGED);
+    }
+
+    /** Returns whether the group deleted objects, or may be the work of a person rather than of a controller. */
+    boolean isSuspect() {
+        return client.isEmpty() || GENERAL_CLIENTS.contains(client) || has(ObjectChange.Type.DELETED);
+    }
+
+    /** Returns whether the group consists of the writes that one client keeps making to one object. */
+    public boolean isRepetitive() {
+        return repetitive;
+    }
+
+    /** Returns the number of changes, including their consequences. */
+    public long count() {
+        return (long) changes.size() + consequences.size();
+    }
+
+    /** Returns the first 20 keys. */
+    public List<String> keys() {
+        return Stream.concat(changes.stream(), consequences.stream())
+                .map(each -> each.change().keyAsText())
+                .distinct()
+                .limit(MAX_KEYS)
+                .toList();
+    }
+
+    /** Returns the revisions as {@code FIRST-LAST}, or the only revision. */
+    public String formatRange() {
+        return first().revision() + (last.revision() == first().revision() ? "" : "-" + last.revision());
+    }
+
+    /** Describes the changes without any value that may be secret. The text may contain control characters. */
+    public String describe() {
+        return describeChanges() + (client.isEmpty() ? "" : ", by " + client);
+    }
+
+    private String describeChanges() {
+        var head = changes.getFirst();
+        var object = first().object();
+        if (first().kind() == LoggedChange.Kind.RANGE_DELETION) {
+            return first().describe() + (count() == 1 ? "" : ": at least " + formatCount(count() - 1, "key"));
+        }
+        if (repetitive) {
+            return object + " changed " + changes.size() + " times";
+        }
+        if (changes.size() == 1 && head.type() == ObjectChange.Type.DELETED && object.canContainObjects()) {
+            return (object.isDefinition() ? "CustomResourceDefinition " : "namespace ") + object.name() + " deleted"
+                    + (consequences.isEmpty() ? "" : ": " + formatCount(consequences.size(), "object"));
+        }
+        if (changes.size() > 1 && object.resource().isEmpty()) {
+            boolean onlyDeletes = !has(ObjectChange.Type.CHANGED) && !has(ObjectChange.Type.CREATED);
+            return object + " and " + formatCount(changes.size() - 1, "other key")
+                    + (onlyDeletes ? " deleted" : " changed");
+        }
+        return (changes.size() == 1 ? head.describe() : countObjects())
+                + (consequences.isEmpty() ? "" : ", with " + formatCount(consequences.size(), "dependent object"));
+    }
+
+    private String countObjects() {
+        var parts = new ArrayList<String>();
+        for (var type : ObjectChange.Type.values()) {
+            var kinds = latestByKey.values().stream()
+                    .filter(each -> each.type() == type)
+                    .sorted(Comparator.comparingLong(each -> each.change().revision()))
+                    .collect(Collectors.groupingBy(
+                            each -> each.change().object().resource(), LinkedHashMap::new, Collectors.toList()))
+                    .values();
+            if (!kinds.isEmpty()) {
+                parts.add((kinds.size() > 2
+                                ? formatCount(
+                                        kinds.stream().mapToLong(List::size).sum(), "object")
+                                : kinds.stream()
+                                        .map(same -> same.getFirst().formatCount(same.size()))
+                                        .collect(Collectors.joining(" and ")))
+                        + " " + type.verb());
+            }
+        }
+        var namespaces = changes.stream()
+                .map(each -> each.change().object().namespace())
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .toList();
+        return String.join(", ", parts)
+                + switch (namespaces.size()) {
+                    case 0 -> "";
+                    case 1 -> " in namespace " + namespaces.getFirst();
+                    default -> " in " + namespaces.size() + " namespaces";
+                };
+    }
+
+    private static String formatCount(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,96 @@
+package dev.runbook.etcd.operations;
+
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.controller.PlanListener;
+import dev.runbook.engine.controller.PreviousRun;
+import dev.runbook.engine.controller.RecoveryStrategy;
+import dev.runbook.engine.controller.RevertPlan;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.operations.restore.EtcdRevertPlanner;
+import dev.runbook.etcd.operations.restore.RestoreReversal;
+import dev.runbook.etcd.operations.upgrade.PreviousEtcdVersion;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Reverts the runs that restored a snapshot or changed the etcd version. */
+public final class EtcdRecoveryStrategy implements RecoveryStrategy {
+    @Override
+    public boolean isResponsibleFor(PreviousRun run) {
+        return hasRole(run, ControlPlaneRoles.RESTORES_DATA) || hasRole(run, ControlPlaneRoles.CHANGES_ETCD_VERSION);
+    }
+
+    @Override
+    public String explainWhyNotRevertible(PreviousRun run) {
+        return hasRole(run, ControlPlaneRoles.RESTORES_DATA)
+                ? "no member had data before the restore. To restore other data, run "
+                        + SuggestedCommand.apply("restore")
+                                .withInputs("snapshot=FILE")
+                                .inBackticks()
+                : "the run did not restore a snapshot or change the etcd version. To undo a membership change, use "
+                        + SuggestedCommand.apply("remove-member")
+                                .withInputs("member=HOST")
+                                .inBackticks() + " or "
+                        + SuggestedCommand.apply("rejoin")
+                                .withInputs("member=HOST")
+                                .inBackticks();
+    }
+
+    @Override
+    public Optional<String> findRevertBlocker(PreviousRun run) {
+        var started = run.state().steps();
+        return listPendingStarts(run).stream().allMatch(step -> started.containsKey(step.index()))
+                ? Optional.empty()
+                : Optional.of("run " + run.runId() + " has not restarted the API servers yet. Complete the run with "
+                        + SuggestedCommand.of("resume", run.runId()).inBackticks() + ", then revert it.");
+    }
+
+    @Override
+    public Optional<RevertPlan.Method> planRevert(
+            Engine engine, PreviousRun run, RunbookLoadRequest given, PlanListener listener) throws UsageException {
+        return new EtcdRevertPlanner(engine, run, given, listener).plan();
+    }
+
+    @Override
+    public String describeManualRevert(PreviousRun run, RunbookLoadRequest given) {
+        return PreviousEtcdVersion.of(run.plan().steps())
+                .map(previous -> "To return to etcd " + previous.version() + " when all members are up, run:\n  "
+                        + SuggestedCommand.apply(previous.selectRunbook())
+                                .withInputs(previous.buildInputs(run.runId()))
+                                .inBackticks())
+                .orElseGet(() -> RestoreReversal.describeAlternative(run, given));
+    }
+
+    @Override
+    public Optional<String> findBackupKind(PreviousRun run) {
+        return hasRole(run, ControlPlaneRoles.SAVES_SNAPSHOT) ? Optional.of("snapshot") : Optional.empty();
+    }
+
+    /** Returns the path of the snapshot that a run took before its changes. The file may not exist. */
+    public static Path resolveSafetySnapshot(PreviousRun run) {
+        return Path.of(run.startEvent().call().artifacts()).resolve("snapshot.db");
+    }
+
+    /** Returns whether a run has left control plane components stopped. A revert starts only the components that it stops. */
+    public static boolean hasLeftComponentsStopped(PreviousRun run) {
+        return !listPendingStarts(run).isEmpty();
+    }
+
+    private static List<RunPlan.Step> listPendingStarts(PreviousRun run) {
+        var finished = run.state().finished();
+        return run.plan().steps().stream()
+                .filter(step -> step.roles().contains(StepExecutionRole.ENDS_OUTAGE)
+                        && !finished.contains(step.index())
+                        && step.actions().values().stream().anyMatch(actions -> !actions.isEmpty()))
+                .toList();
+    }
+
+    private static boolean hasRole(PreviousRun run, StepExecutionRole role) {
+        return run.createCommandSuggester().hasStepWithExecutionRole(role);
+    }
+}

@@ -1,0 +1,120 @@
+package dev.runbook.etcd.operations;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Probe;
+import dev.runbook.engine.controller.reports.DowntimeTracker;
+import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
+import dev.runbook.engine.controller.reports.ReportExtension;
+import dev.runbook.engine.formats.text.CountFormatter;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.cluster.action.StreamSnapshot;
+import dev.runbook.etcd.cluster.downtime.ApiDowntimeCalculator;
+import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.model.ExpectedMemberState;
+import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Adds API downtime, the verification of the cluster, saved snapshots and {@code runbook revert} to the reports. */
+public final class EtcdReportExtension implements ReportExtension {
+
+    private static final String SNAPSHOT = "cluster snapshot taken during this run";
+
+    @Override
+    public Optional<DowntimeTracker> createDowntimeTracker() {
+        return Optional.of(new ApiDowntimeCalculator());
+    }
+
+    @Override
+    public List<String> summarizeVerification(List<RunEvent> events) {
+        var verification = new VerificationSummary();
+        events.forEach(verification::processEvent);
+        return verification.render();
+    }
+
+    @Override
+    public Optional<SavedFile> findSavedFile(Action action) {
+        return switch (action) {
+            case EtcdDataAction.SaveSnapshot save -> Optional.of(new SavedFile(save.path(), false, SNAPSHOT));
+            case StreamSnapshot stream ->
+                Optional.of(new SavedFile(stream.target().toString(), true, SNAPSHOT));
+            case Action _ -> Optional.empty();
+        };
+    }
+
+    /** A run can be reverted if it changed the etcd version or kept the data that it replaced. */
+    @Override
+    public Optional<String> describeRevert(FollowUpCommandSuggester run) {
+        boolean changesVersion = run.hasStepWithExecutionRole(ControlPlaneRoles.CHANGES_ETCD_VERSION);
+        if (!run.hasStepWithExecutionRole(ControlPlaneRoles.RESTORES_DATA)) {
+            return changesVersion ? Optional.of("to return to the previous version of etcd") : Optional.empty();
+        }
+        boolean keepsData = run.hasStepWithExecutionRole(ControlPlaneRoles.SAVES_SNAPSHOT)
+                || !ReplacedDataFinder.findReplacedData(run.plan()).isEmpty();
+        return changesVersion || keepsData
+                ? Optional.of("to restore the data from before the run, losing all later writes")
+                : Optional.empty();
+    }
+
+    @Override
+    public List<VerifiedValue> listVerifiedValues(Probe probe, Map<String, String> mismatches) {
+        if (!(probe instanceof ControlPlaneProbe.MemberStateProbe(var access, var expected))) {
+            return isVerification(probe) ? List.of(buildValueByProbeType(probe)) : List.of();
+        }
+        var values = new ArrayList<VerifiedValue>();
+        expected.clusterId()
+                .ifPresent(id -> values.add(compare("Cluster ID", id, ExpectedMemberState.CLUSTER_ID, mismatches)));
+        expected.memberId()
+                .ifPresent(id -> values.add(compare("Member ID", id, ExpectedMemberState.MEMBER_ID, mismatches)));
+        expected.hash()
+                .ifPresent(at -> values.add(compare(
+                        "KV hash at revision " + at.revision(),
+                        String.valueOf(at.hash()),
+                        ExpectedMemberState.HASH,
+                        mismatches)));
+        expected.minimumRevision()
+                .ifPresent(revision -> values.add(
+                        compare("Revision", revision + " or higher", ExpectedMemberState.REVISION, mismatches)));
+        return values.isEmpty() ? List.of(new VerifiedValue("Member at " + access.url(), "healthy")) : values;
+    }
+
+    private static VerifiedValue compare(String label, String predicted, String name, Map<String, String> mismatches) {
+        var actual = Optional.ofNullable(mismatches.get(name));
+        // The hash is compared last, so a different hash means that all other values matched.
+        return new VerifiedValue(
+                label, predicted, actual, actual.isEmpty() && mismatches.containsKey(ExpectedMemberState.HASH));
+    }
+
+    /** Returns whether a probe verifies the cluster, rather than waiting for another member to start or stop. */
+    private static boolean isVerification(Probe probe) {
+        return (probe instanceof ControlPlaneProbe.SshTunnelProbe || probe instanceof Probe.HttpsHealthProbe)
+                && !(probe instanceof ControlPlaneProbe.PeerPortOpenProbe
+                        || probe instanceof ControlPlaneProbe.PeerPortClosedProbe);
+    }
+
+    private static VerifiedValue buildValueByProbeType(Probe probe) {
+        return switch (probe) {
+            case Probe.HttpsHealthProbe https ->
+                new VerifiedValue("https://" + https.host() + ":" + https.port() + https.path(), "200");
+            case ControlPlaneProbe.MemberConsistencyProbe(var members) -> buildValueForConsistencyProbe(members, true);
+            case ControlPlaneProbe.BestEffortConsistencyProbe compared ->
+                buildValueForConsistencyProbe(compared.members(), compared.comparesHashes());
+            case ControlPlaneProbe.KeyCountProbe keys ->
+                new VerifiedValue("Keys at revision " + keys.revision(), String.valueOf(keys.keys()));
+            case ControlPlaneProbe.KeyExistenceProbe key ->
+                new VerifiedValue(key.key(), key.present() ? "present" : "absent");
+            case Probe any -> new VerifiedValue(any.describe(), "yes");
+        };
+    }
+
+    private static VerifiedValue buildValueForConsistencyProbe(List<EtcdConnectionConfig> members, boolean hashes) {
+        return new VerifiedValue(
+                hashes ? "Cluster ID, leader and KV hash" : "Cluster ID and leader",
+                "identical on " + CountFormatter.format(members.size(), "member"));
+    }
+}

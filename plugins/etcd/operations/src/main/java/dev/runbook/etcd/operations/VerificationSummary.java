@@ -1,0 +1,203 @@
+package dev.runbook.etcd.operations;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.text.MultiHostOutputLine;
+import dev.runbook.etcd.cluster.action.BackupAction;
+import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.cluster.action.MaintenanceAction;
+import dev.runbook.etcd.cluster.action.StreamSnapshot;
+import dev.runbook.etcd.operations.restore.RestoreDrillTimer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Collects the health checks that passed during a run, for the final summary. Only the latest check of each kind is
+ * kept, because earlier results may be stale.
+ */
+public final class VerificationSummary {
+    /**
+     * The key under which health checks are stored if they passed despite an etcd alarm. The entry is removed when a
+     * later write to etcd succeeds.
+     */
+    private static final String TOLERATED_ALARMS = "tolerated alarms";
+
+    private final Map<Integer, Map<String, List<Action>>> intended = new HashMap<>();
+    /** The description of each passed check, by host and by the subject of the check. */
+    private final Map<String, Map<String, String>> verified = new LinkedHashMap<>();
+
+    private final List<String> retained = new ArrayList<>();
+    private Optional<String> remainingAlarm = Optional.empty();
+    private final RestoreDrillTimer drillTimer = new RestoreDrillTimer();
+
+    public void processEvent(RunEvent event) {
+        if (event instanceof RunEvent.StepIntended step) {
+            intended.put(step.step(), step.actions());
+        } else if (event instanceof RunEvent.RunPlanned planned) {
+            // Read the actions from the plan record. A resumed run does not record the actions of already started steps
+            // again.
+            planned.plan().steps().forEach(step -> intended.put(step.index(), step.actions()));
+        } else if (event instanceof RunEvent.ActionEnded ended
+                && ended.result().succeeded()
+                && !ended.result().isSkipped()) {
+            recordVerification(ended.host(), findAction(ended), ended.result());
+            recordRetainedArtifact(ended.host(), findAction(ended));
+            if (isEtcdWriteCheck(findAction(ended))
+                    && ended.result() instanceof ActionResult.SuccessResult(var _, var note, var _)) {
+                remainingAlarm = note;
+                if (note.isEmpty()) {
+                    verified.values().forEach(checks -> checks.remove(TOLERATED_ALARMS));
+                }
+            }
+            drillTimer.accept(ended, findAction(ended)).ifPresent(text -> recordPassedCheck(ended.host(), text, text));
+        }
+    }
+
+    /**
+     * Returns a warning if a health check passed with a caveat, or if defragmentation blocked an etcd member for a long
+     * time.
+     */
+    public Optional<Problem> findWarning(RunEvent event) {
+        if (event instanceof RunEvent.ActionEnded ended
+                && ended.result() instanceof ActionResult.SuccessResult(var took, var _, var _)
+                && findAction(ended) instanceof MaintenanceAction.DefragmentMember
+                && took.compareTo(MaintenanceAction.DefragmentMember.LONG_PAUSE) > 0) {
+            return Optional.of(Problem.onHost(
+                            ended.host(),
+                            "long-pause",
+                            "the etcd member was unresponsive for " + took.toSeconds() + " s during defragmentation",
+                            "check whether any Kubernetes controllers restarted, because requests to this member timed"
+                                    + " out during defragmentation")
+                    .asWarning());
+        }
+        return event instanceof RunEvent.ActionEnded ended
+                        && ended.result() instanceof ActionResult.SuccessResult(var _, var note, var _)
+                        && findAction(ended) instanceof WaitForProbeAction
+                ? note.map(text -> Problem.onHost(ended.host(), "verified-with-warnings", text, "")
+                        .asWarning())
+                : Optional.empty();
+    }
+
+    /** Returns advice about a tolerated etcd alarm that was still active during the last test write, if any. */
+    public Optional<String> activeAlarmHint() {
+        return remainingAlarm;
+    }
+
+    private static boolean isEtcdWriteCheck(Action action) {
+        return action instanceof WaitForProbeAction await
+                && await.probe() instanceof ControlPlaneProbe.MemberWritableProbe;
+    }
+
+    private Action findAction(RunEvent.ActionEnded ended) {
+        return intended.getOrDefault(ended.step(), Map.of())
+                .getOrDefault(ended.host(), List.of())
+                .get(ended.index());
+    }
+
+    private void recordRetainedArtifact(String host, Action action) {
+        if (action instanceof StreamSnapshot stream) {
+            retained.add("retained: " + stream.target());
+        } else if (action instanceof EtcdDataAction.SaveSnapshot save) {
+            retained.add("retained: " + host + ":" + save.path());
+        } else if (action instanceof BackupAction backup) {
+            retained.add("retained: " + backup.target().location());
+        }
+    }
+
+    /** Returns a line for each snapshot and backup that the run created. These files are kept even if the run fails. */
+    public List<String> retainedArtifacts() {
+        return List.copyOf(retained);
+    }
+
+    private void recordVerification(String host, Action action, ActionResult result) {
+        if (!(action instanceof WaitForProbeAction await
+                && await.direction().appliesToNormalRun()
+                && await.probe().runsOnController()
+                && isFinalStateCheck(await.probe()))) {
+            return;
+        }
+        var probe = await.probe();
+        if (result.isIgnoredFailure()) {
+            Optional.ofNullable(verified.get(host)).ifPresent(checks -> checks.remove(toCheckDeduplicationKey(probe)));
+            return;
+        }
+        var caveat = result instanceof ActionResult.SuccessResult(var _, var note, var _)
+                ? note.map(text -> "; however, " + text).orElse("")
+                : "";
+        // An optional check that produced a warning does not count as passed. The warning is reported at the end of the
+        // run.
+        if (caveat.isEmpty()
+                || !(probe.isAdvisory()
+                        || probe instanceof ControlPlaneProbe.BestEffortConsistencyProbe
+                        || isEtcdWriteCheck(action))) {
+            // If the test write succeeded without a warning, none of the tolerated etcd alarms was active.
+            var proven = probe instanceof ControlPlaneProbe.MemberWritableProbe(var access, var _)
+                    ? new ControlPlaneProbe.MemberWritableProbe(access, List.of())
+                    : probe;
+            recordPassedCheck(host, toCheckDeduplicationKey(proven), proven.describe() + caveat);
+        }
+    }
+
+    /**
+     * Returns whether a probe verifies a host's health and belongs in the run summary. Probes that only control the
+     * order of actions are excluded.
+     */
+    private static boolean isFinalStateCheck(Probe probe) {
+        return !(probe.isRollbackPrecondition()
+                || probe instanceof ControlPlaneProbe.PeerPortOpenProbe
+                || probe instanceof ControlPlaneProbe.PeerPortClosedProbe);
+    }
+
+    private static String toCheckDeduplicationKey(Probe probe) {
+        return switch (probe) {
+            case ControlPlaneProbe.MemberStateProbe member
+            when member.expected().tolerated().isPresent()
+                    && member.expected().hash().isEmpty() -> TOLERATED_ALARMS;
+            case ControlPlaneProbe.MemberVersionProbe member ->
+                "version of " + member.access().url();
+            case ControlPlaneProbe.MemberConsistencyProbe _, ControlPlaneProbe.BestEffortConsistencyProbe _ ->
+                "agreement";
+            case ControlPlaneProbe.KeyExistenceProbe key ->
+                "key " + key.key() + " at " + key.access().url();
+            case Probe _ -> probe.describe();
+        };
+    }
+
+    private void recordPassedCheck(String host, String subject, String description) {
+        verified.computeIfAbsent(host, _ -> new LinkedHashMap<>()).put(subject, description);
+    }
+
+    /** Returns one sentence for each check that passed on each host. */
+    public List<String> describePassedChecks() {
+        return new TreeMap<>(verified)
+                .entrySet().stream()
+                        .flatMap(host -> host.getValue().values().stream().map(check -> host.getKey() + ": " + check))
+                        .toList();
+    }
+
+    /**
+     * Formats the passed checks under a heading, with one line for each check and its hosts. Returns no lines if no
+     * check passed.
+     */
+    public List<String> render() {
+        var byHost = new TreeMap<String, List<String>>();
+        verified.forEach((host, checks) -> byHost.put(host, List.copyOf(checks.values())));
+        var checks = MultiHostOutputLine.mergePreservingIds(byHost).stream()
+                .map(line -> "  " + line.format())
+                .toList();
+        return checks.isEmpty()
+                ? checks
+                : Stream.concat(Stream.of("Verified:"), checks.stream()).toList();
+    }
+}

@@ -1,0 +1,118 @@
+package dev.runbook.etcd.operations.restore;
+
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.controller.PlanListener;
+import dev.runbook.engine.controller.PreviousRun;
+import dev.runbook.engine.controller.RevertPlan;
+import dev.runbook.engine.controller.RunIdentityGenerator;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.operations.EtcdRecoveryStrategy;
+import dev.runbook.etcd.operations.upgrade.PreviousEtcdVersion;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Chooses the revert of a restore or an upgrade that loses the fewest writes. */
+public record EtcdRevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadRequest given, PlanListener listener) {
+    Optional<RevertPlan.Method> plan() throws UsageException {
+        var version = PreviousEtcdVersion.of(earlier.plan().steps()).map(this::planVersionChange);
+        return version.isPresent() ? version : planRestore();
+    }
+
+    private RevertPlan.Method planVersionChange(PreviousEtcdVersion previous) {
+        var inputs = previous.buildInputs(earlier.runId());
+        Optional<String> restoreCommand = Optional.empty();
+        if (Files.exists(EtcdRecoveryStrategy.resolveSafetySnapshot(earlier))) {
+            restoreCommand = Optional.of(formatRestoreCommand(inputs));
+        }
+        return new EtcdRevertMethod.VersionChange(previous.version(), previous.selectRunbook(), inputs, restoreCommand);
+    }
+
+    private Optional<RevertPlan.Method> planRestore() throws UsageException {
+        var run = earlier.runId();
+        if (engine.store().areArtifactsRemoved(run)) {
+            throw new UsageException(
+                    "run " + run + " cannot be reverted: `runbook runs clean` removed the data from before"
+                            + " the restore. Restore a backup from before the run instead.");
+        }
+        var inputs = new ArrayList<String>();
+        var history = earlier.createCommandSuggester();
+        if (history.hasStepWithExecutionRole(ControlPlaneRoles.SWITCHES_MANIFESTS)) {
+            inputs.add("manifests=" + run);
+        } else if (earlier.plan().steps().stream()
+                .anyMatch(step -> step.roles().contains(ControlPlaneRoles.SWITCHES_MANIFESTS))) {
+            inputs.add("manifests=current");
+        }
+        if (history.hasStepWithExecutionRole(ControlPlaneRoles.CHANGES_ETCD_VERSION)) {
+            requireSafetySnapshot();
+            inputs.addAll(List.of("retained_by=" + run, "version=VERSION"));
+            throw new UsageException("run " + run
+                    + " changed the etcd version. To revert the run, specify the previous version in this command: "
+                    + formatRestoreCommand(inputs));
+        }
+        var prepared = RestoreReversal.prepare(engine.catalog(), engine.store(), earlier, given, inputs, listener);
+        if (prepared.isEmpty()) {
+            return Optional.empty();
+        }
+        var reversal = prepared.get();
+        if (reversal.isSnapshotGiven()) {
+            reversal.requireNoSalvageInputs();
+            return Optional.of(new EtcdRevertMethod.SnapshotRestore(reversal, reversal.buildRestoreRequest(), false));
+        }
+        // After a switch of manifests, the installed etcd may be too old to replay the retained log. Simulated hosts do
+        // not outlive their run.
+        if (ReplacedDataFinder.findReplacedData(earlier.plan()).isEmpty()
+                || (history.hasStepWithExecutionRole(ControlPlaneRoles.SWITCHES_MANIFESTS)
+                        && history.hasStepWithExecutionRole(ControlPlaneRoles.SAVES_SNAPSHOT))
+                || RunIdentityGenerator.isSimulatedRunId(run)) {
+            reversal.requireNoSalvageInputs();
+            return Optional.of(new EtcdRevertMethod.SnapshotRestore(
+                    reversal, reversal.buildRestoreRequest(requireSafetySnapshot()), true));
+        }
+        return Optional.of(new EtcdRevertMethod.RetainedDataRestore(reversal));
+    }
+
+    private Path requireSafetySnapshot() throws UsageException {
+        if (!earlier.createCommandSuggester().hasStepWithExecutionRole(ControlPlaneRoles.SAVES_SNAPSHOT)) {
+            throw new UsageException("run " + earlier.runId()
+                    + " cannot be reverted, because it took no safety snapshot. Restore a backup from before"
+                    + " the run instead.");
+        }
+        var before = EtcdRecoveryStrategy.resolveSafetySnapshot(earlier);
+        if (!Files.exists(before)) {
+            throw new UsageException("the snapshot that was taken at the start of run " + earlier.runId()
+                    + " is not on this machine; copy "
+                    + findSnapshotOnHost()
+                            .map(location -> location + " (readable by root)")
+                            .orElse("it from the machine that started the run")
+                    + " to " + before + ", and run this command again");
+        }
+        return before;
+    }
+
+    private String formatRestoreCommand(List<String> inputs) {
+        return SuggestedCommand.apply("restore-before-upgrade")
+                .withInputs("snapshot=" + EtcdRecoveryStrategy.resolveSafetySnapshot(earlier))
+                .withInputs(inputs)
+                .toString();
+    }
+
+    /** Returns {@code host:path} if the pre-restore snapshot was saved on a host instead of the local machine. */
+    private Optional<String> findSnapshotOnHost() {
+        return earlier.plan().steps().stream()
+                .takeWhile(step -> !step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
+                .flatMap(step -> step.actions().entrySet().stream())
+                .flatMap(host -> host.getValue().stream()
+                        .flatMap(action -> action instanceof EtcdDataAction.SaveSnapshot save
+                                ? Stream.of(host.getKey() + ":" + save.path())
+                                : Stream.empty()))
+                .findFirst();
+    }
+}

@@ -1,0 +1,80 @@
+package dev.runbook.etcd.operations.restore;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.engine.controller.PlanResult;
+import dev.runbook.engine.controller.RunStore;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.etcd.cluster.action.TemporaryClusterAction;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A run that was rolled back because its temporary member could not replay a write-ahead log.
+ *
+ * @param survivors the values of the input "survivor" with which the runbook can be applied again, best first
+ * @param advice the lines to print if no survivor is left
+ */
+public record FailedLogReplay(List<String> survivors, List<String> advice) {
+    private static final String SURVIVOR_INPUT = "survivor";
+
+    /** Examines the journal of a plan that was applied. Returns empty if the run ended otherwise, such as after Ctrl-C. */
+    public static Optional<FailedLogReplay> find(PlanResult planned, RunStore store) throws UsageException {
+        if (!(planned instanceof PlanResult.PreparedPlan ready)) {
+            return Optional.empty();
+        }
+        var events = store.readEvents(ready.plan().run().id()).orElse(List.of());
+        if (events.stream()
+                .noneMatch(event ->
+                        event instanceof RunEvent.RunEnded ended && ended.ending() == RunEvent.ExitState.ROLLED_BACK)) {
+            return Optional.empty();
+        }
+        // Other steps may have effects that the user does not want repeated.
+        boolean canRepeat =
+                ready.plan().steps().size() == 1 && ready.call().inputs().containsKey(SURVIVOR_INPUT);
+        return findFallbackOfFailedMember(events)
+                .map(fallback -> new FailedLogReplay(canRepeat ? fallback.survivors() : List.of(), fallback.advice()));
+    }
+
+    static RunbookLoadRequest.InputArgument selectSurvivor(String survivor) {
+        return new RunbookLoadRequest.InputArgument(SURVIVOR_INPUT + "=" + survivor, "-e");
+    }
+
+    /** Identifies the action that caused the rollback by its position in the step. */
+    private static Optional<TemporaryClusterAction.Fallback> findFallbackOfFailedMember(List<RunEvent> events) {
+        var steps = new HashMap<Integer, RunEvent.StepIntended>();
+        var failures = new HashMap<String, RunEvent.ActionEnded>();
+        for (var event : events) {
+            if (event instanceof RunEvent.StepIntended step) {
+                steps.put(step.step(), step);
+            } else if (event instanceof RunEvent.ActionEnded ended
+                    && ended.result().findFailure().isPresent()) {
+                failures.put(ended.host(), ended);
+            } else if (event instanceof RunEvent.RollbackBegan(var _, RunEvent.StopCause.ActionFailed cause, var _)
+                    && steps.containsKey(cause.step())) {
+                var step = Objects.requireNonNull(steps.get(cause.step()));
+                var actions = step.actions().getOrDefault(cause.host(), List.of());
+                return Optional.ofNullable(failures.get(cause.host()))
+                        .filter(ended -> ended.step() == cause.step() && runsMember(actions.get(ended.index())))
+                        .flatMap(_ -> findFallback(actions));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean runsMember(Action action) {
+        return action instanceof TemporaryClusterAction.StartTemporaryMember
+                || action instanceof TemporaryClusterAction.AwaitTemporaryMembers
+                || action instanceof TemporaryClusterAction.SaveTemporaryMemberData;
+    }
+
+    private static Optional<TemporaryClusterAction.Fallback> findFallback(List<Action> actions) {
+        return actions.stream()
+                .filter(TemporaryClusterAction.SaveTemporaryMemberData.class::isInstance)
+                .map(action -> ((TemporaryClusterAction.SaveTemporaryMemberData) action).fallback())
+                .findFirst();
+    }
+}

@@ -1,0 +1,65 @@
+package dev.runbook.etcd.operations.restore;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.etcd.cluster.action.VerifyLogUnchangedAction;
+import dev.runbook.etcd.cluster.datadir.RecoverySource;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.core.copies.DataFingerprint;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Protects the writes that a cluster acknowledges if it regains quorum during a recovery. A snapshot that was made from
+ * the members' logs has every write only for as long as those logs stay unchanged.
+ */
+public final class LostQuorumGuard {
+    private LostQuorumGuard() {}
+
+    /** Returns the check for a stopped member, if the plan relies on a snapshot that is not older than any member. */
+    public static Optional<VerifyLogUnchangedAction> createCheck(
+            ClusterFacts cluster, String host, long snapshotRevision) {
+        var snapshot = DataFingerprint.ofRevision("", snapshotRevision);
+        return hasLeader(cluster)
+                        || streamOwnData(cluster)
+                                .anyMatch(own -> own.fingerprint().isAheadOf(snapshot))
+                ? Optional.empty()
+                : streamOwnData(cluster)
+                        .filter(directory -> directory.host().equals(host))
+                        .findFirst()
+                        .map(directory -> new VerifyLogUnchangedAction(directory.data()));
+    }
+
+    /** Returns an error if the cluster regained quorum between the plan that made a snapshot and its restore. */
+    public static Optional<Problem> checkBetween(Plan source, Plan restore) {
+        var before = ClusterFacts.from(source.facts());
+        var now = ClusterFacts.from(restore.facts());
+        boolean hasChanged = hasLeader(now)
+                || streamOwnData(before)
+                        .anyMatch(old -> streamOwnData(now)
+                                .anyMatch(each -> each.host().equals(old.host())
+                                        && !each.fingerprint()
+                                                .log()
+                                                .equals(old.fingerprint().log())));
+        return hasChanged
+                        && !hasLeader(before)
+                        && restore.steps().stream()
+                                .anyMatch(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
+                ? Optional.of(Problem.onCommandLine(
+                        ReplayFacts.SERVING_CODE,
+                        "the cluster regained quorum after its data was read, so the new snapshot may lack acknowledged writes",
+                        "run " + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                                + ". If a recovery is still needed, stop etcd on every member and repeat the command"))
+                : Optional.empty();
+    }
+
+    private static boolean hasLeader(ClusterFacts cluster) {
+        return cluster.memberStatuses().anyMatch(status -> status.leaderId().isPresent());
+    }
+
+    private static Stream<RecoverySource.Directory> streamOwnData(ClusterFacts cluster) {
+        return RecoverySource.listDirectories(cluster).stream().filter(RecoverySource.Directory::ownData);
+    }
+}

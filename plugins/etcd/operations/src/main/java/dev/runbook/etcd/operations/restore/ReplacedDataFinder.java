@@ -1,0 +1,47 @@
+package dev.runbook.etcd.operations.restore;
+
+import dev.runbook.api.action.FileAction;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.cluster.model.MemberDataLocation;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Finds the old data directories after a restore, by applying the moves in its plan to their original paths. */
+public final class ReplacedDataFinder {
+    private ReplacedDataFinder() {}
+
+    /**
+     * Returns where each host keeps the member data that a completed restore replaced. Hosts that had no data are
+     * omitted.
+     */
+    public static SortedMap<String, MemberDataLocation> findReplacedData(RunPlan plan) {
+        var locations = new TreeMap<String, MemberDataLocation>();
+        for (var step : plan.steps()) {
+            step.actions().forEach((host, actions) -> {
+                for (var action : actions) {
+                    if (action instanceof EtcdDataAction.RestoreSnapshot restore) {
+                        restore.replaces().ifPresent(data -> locations.put(host, data));
+                    } else if (action instanceof FileAction.MovePath move) {
+                        locations.computeIfPresent(host, (_, data) -> applyMove(move, data));
+                    }
+                }
+            });
+        }
+        return locations;
+    }
+
+    private static MemberDataLocation applyMove(FileAction.MovePath move, MemberDataLocation data) {
+        // If the data directory is a mount point, only its member subdirectory moves.
+        var member = applyMove(move, data.dataDirectory() + "/member");
+        return new MemberDataLocation(
+                member.substring(0, member.lastIndexOf('/')),
+                data.walDirectory().map(wal -> applyMove(move, wal)));
+    }
+
+    private static String applyMove(FileAction.MovePath move, String path) {
+        return (path + "/").startsWith(move.from() + "/")
+                ? move.to() + path.substring(move.from().length())
+                : path;
+    }
+}

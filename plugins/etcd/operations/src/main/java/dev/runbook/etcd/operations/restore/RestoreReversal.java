@@ -1,0 +1,216 @@
+package dev.runbook.etcd.operations.restore;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.api.step.ValueType;
+import dev.runbook.engine.controller.PlanListener;
+import dev.runbook.engine.controller.PlanResult;
+import dev.runbook.engine.controller.PreviousRun;
+import dev.runbook.engine.controller.RunRepetition;
+import dev.runbook.engine.controller.RunStore;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
+import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.runtime.execute.PlanJournalConverter;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.operations.EtcdRecoveryStrategy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Builds and checks the runs that revert a committed restore. The revert repeats the original run, with the same runbook
+ * files and the recorded arguments, and only replaces the snapshot with the data from before the restore.
+ */
+public final class RestoreReversal {
+    /** The inputs that control how the snapshot is created from the retained data. */
+    private static final Set<String> SALVAGE_INPUTS = Set.of("survivor", "work_dir", "database_only");
+
+    private static final String USUAL_SNAPSHOT_INPUT = "snapshot";
+
+    private final RunStore store;
+    private final PreviousRun earlier;
+    private final RunRepetition repetition;
+    private final RunRepetition.Inputs inputs;
+
+    private RestoreReversal(RunStore store, RunRepetition repetition, RunRepetition.Inputs inputs) {
+        this.store = store;
+        this.earlier = repetition.earlier();
+        this.repetition = repetition;
+        this.inputs = inputs;
+    }
+
+    /**
+     * Checks the runbook files and the inputs of a revert. Contacts no host and copies nothing.
+     * @see RunRepetition#load
+     */
+    static Optional<RestoreReversal> prepare(
+            Catalog catalog,
+            RunStore store,
+            PreviousRun earlier,
+            RunbookLoadRequest given,
+            List<String> derivedInputs,
+            PlanListener listener)
+            throws UsageException {
+        var repetition = new RunRepetition(earlier, given, derivedInputs, describeAlternative(earlier, given));
+        var inputs = repetition.load(catalog, SALVAGE_INPUTS, listener);
+        if (inputs.isEmpty()) {
+            return Optional.empty();
+        }
+        var reversal = new RestoreReversal(store, repetition, inputs.get());
+        repetition.requireUnrecordedInputs(inputs.get(), reversal.findSnapshotInput());
+        return Optional.of(reversal);
+    }
+
+    /** Returns the name of the input that takes the snapshot: {@code snapshot}, or else the only path input. */
+    public String findSnapshotInput() throws UsageException {
+        if (isDeclared(USUAL_SNAPSHOT_INPUT)) {
+            return USUAL_SNAPSHOT_INPUT;
+        }
+        var paths = inputs.declared().stream()
+                .filter(input -> input.type() == ValueType.PATH)
+                .toList();
+        if (paths.size() != 1) {
+            throw repetition.createRefusal("the runbook has no input named " + USUAL_SNAPSHOT_INPUT, "");
+        }
+        return paths.getFirst().name();
+    }
+
+    private boolean isDeclared(String name) {
+        return inputs.declared().stream().anyMatch(input -> input.name().equals(name));
+    }
+
+    /** Returns whether the operator has chosen the snapshot to restore. */
+    boolean isSnapshotGiven() throws UsageException {
+        return inputs.given().contains(findSnapshotInput());
+    }
+
+    /** Rejects the inputs for reading retained data, for a revert that restores an existing snapshot. */
+    void requireNoSalvageInputs() throws UsageException {
+        for (var name : inputs.given()) {
+            if (!isDeclared(name)) {
+                throw new UsageException("the input " + name + " has no effect, because this revert restores a snapshot"
+                        + " and does not read the retained data directories; remove -e " + name);
+            }
+        }
+    }
+
+    /** Returns the path for the snapshot of the retained data. Skips files that an unfinished revert still needs. */
+    public Path chooseSnapshotPath() throws IOException {
+        var needed = store.findRunsThatNeed(store.listArtifacts(earlier.runId()));
+        var path = store.runDirectory(earlier.runId()).resolve("retained.db");
+        for (int number = 2; needed.containsKey(path); number++) {
+            path = path.resolveSibling("retained-" + number + ".db");
+        }
+        return path;
+    }
+
+    /** Returns the request for the run that creates a snapshot from the retained data directories. */
+    public RunbookLoadRequest buildSalvageRequest(Path salvageRunbook, Path target) {
+        var values = new ArrayList<InputArgument>();
+        if (earlier.createCommandSuggester().hasStepWithExecutionRole(ControlPlaneRoles.SWITCHES_MANIFESTS)) {
+            values.add(new InputArgument("database_only=true", "revert"));
+        }
+        values.addAll(repetition.listGivenValues());
+        listSalvageInputs(earlier, target).forEach(text -> values.add(new InputArgument(text, "revert")));
+        return repetition.buildPreparationRequest(salvageRunbook, values);
+    }
+
+    private static List<String> listSalvageInputs(PreviousRun earlier, Path target) {
+        var locations = ReplacedDataFinder.findReplacedData(earlier.plan()).entrySet().stream()
+                .map(host -> host.getKey() + ":" + host.getValue().dataDirectory()
+                        + host.getValue().walDirectory().map(wal -> ":" + wal).orElse(""))
+                .toList();
+        return List.of(
+                "to=" + target,
+                "copies_only=true",
+                "data=" + JsonMapper.shared().writeValueAsString(locations));
+    }
+
+    /** Returns the request for the run that restores the snapshot that the operator has chosen. */
+    RunbookLoadRequest buildRestoreRequest() {
+        return repetition.buildRequest();
+    }
+
+    /** Returns the request for the run that restores the given snapshot. */
+    public RunbookLoadRequest buildRestoreRequest(Path snapshot) throws UsageException {
+        return buildRestoreRequest().with(new InputArgument(findSnapshotInput() + "=" + snapshot, "revert"));
+    }
+
+    /**
+     * Checks the plan of the restore before it is shown. The plan must come from the recorded files, restore the
+     * snapshot of the revert, and start the members afterwards.
+     */
+    public void requireRestoresSnapshot(PlanResult.PreparedPlan prepared) throws UsageException {
+        repetition.requireRecordedFiles(prepared);
+        var snapshot = prepared.call().inputs().getOrDefault(findSnapshotInput(), "");
+        var steps = PlanJournalConverter.toJournalRecord(
+                        prepared.plan(), prepared.plan().run().planned())
+                .plan()
+                .steps();
+        var actions = steps.stream().flatMap(RestoreReversal::streamActions).toList();
+        var uploads = actions.stream()
+                .flatMap(action -> action instanceof TransferAction.SendFile send
+                                && send.source().equals(Path.of(snapshot))
+                        ? Stream.of(send.path())
+                        : Stream.empty())
+                .collect(Collectors.toSet());
+        var restored = actions.stream()
+                .flatMap(action -> action instanceof EtcdDataAction.RestoreSnapshot restore
+                        ? Stream.of(restore.snapshot())
+                        : Stream.empty())
+                .toList();
+        boolean startsMembers = steps.stream()
+                .dropWhile(step -> !step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
+                .filter(step -> step.roles().contains(StepExecutionRole.STARTS_MEMBERS))
+                .anyMatch(step -> streamActions(step).findAny().isPresent());
+        if (restored.isEmpty() || !uploads.containsAll(restored) || !startsMembers) {
+            throw repetition.createRefusal(
+                    "the new plan does not restore " + snapshot + " on the members",
+                    "Check the inputs and the conditions of the steps in "
+                            + prepared.call().runbookFile() + ".");
+        }
+    }
+
+    private static Stream<Action> streamActions(RunPlan.Step step) {
+        return step.actions().values().stream().flatMap(List::stream);
+    }
+
+    /** Explains how to get the data back without the original runbook. */
+    static String describeAlternative(PreviousRun earlier, RunbookLoadRequest given) {
+        var history = earlier.createCommandSuggester();
+
+        var commands = new ArrayList<String>();
+        var snapshot = EtcdRecoveryStrategy.resolveSafetySnapshot(earlier);
+        if (!ReplacedDataFinder.findReplacedData(earlier.plan()).isEmpty()) {
+            snapshot = Path.of("before-" + earlier.runId() + ".db");
+            commands.add(addTarget(SuggestedCommand.of("apply", "salvage"), given)
+                    .withInputs(listSalvageInputs(earlier, snapshot))
+                    .inBackticks());
+        }
+        var restore = history.hasStepWithExecutionRole(ControlPlaneRoles.SWITCHES_MANIFESTS)
+                ? addTarget(SuggestedCommand.of("apply", "restore-before-upgrade"), given)
+                        .withInputs("snapshot=" + snapshot, "manifests=" + earlier.runId())
+                : addTarget(SuggestedCommand.of("apply", "restore"), given).withInputs("snapshot=" + snapshot);
+        commands.add(restore.inBackticks());
+        return "To restore the previous data with the shipped runbooks instead, run:\n  "
+                + String.join("\n  ", commands);
+    }
+
+    private static SuggestedCommand addTarget(SuggestedCommand command, RunbookLoadRequest given) {
+        return command.withInventories(
+                        given.inventories().stream().map(Path::toString).toList())
+                .withUnreachable(given.unreachable().stream().toList());
+    }
+}

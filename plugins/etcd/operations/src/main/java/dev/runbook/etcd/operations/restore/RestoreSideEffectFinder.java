@@ -1,0 +1,166 @@
+package dev.runbook.etcd.operations.restore;
+
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.objects.KeyChange;
+import dev.runbook.etcd.core.objects.KeyChange.ChangeType;
+import dev.runbook.etcd.core.objects.RegistryKey;
+import dev.runbook.etcd.core.objects.UnstructuredObject;
+import dev.runbook.etcd.core.snapshot.KeyspaceView;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Derives the side effects of a restore from the key changes that the restore makes. Not thread-safe, and usable only
+ * while the snapshot is open.
+ */
+public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
+    /** The machine resources of Cluster API, OpenShift and Karpenter. */
+    private static final Set<String> MACHINES =
+            Set.of("cluster.x-k8s.io/machines", "machine.openshift.io/machines", "karpenter.sh/nodeclaims");
+
+    /** The prefixes of all keys whose changes can have a side effect, if the API servers use the default etcd prefix. */
+    public static final List<String> KEY_PREFIXES = Stream.concat(
+                    Stream.of(
+                            "minions/",
+                            "pods/",
+                            "jobs/",
+                            "persistentvolumes/",
+                            "services/specs/",
+                            "configmaps/kube-system/"),
+                    MACHINES.stream().sorted().map(resource -> resource + "/"))
+            .map(prefix -> "/registry/" + prefix)
+            .toList();
+
+    private final KeyspaceView snapshot;
+    private final Map<RestoreSideEffect, List<String>> found = new EnumMap<>(RestoreSideEffect.class);
+    private final BlockingWebhookFinder webhooks = new BlockingWebhookFinder();
+    private final List<String> deletedPods = new ArrayList<>();
+
+    public RestoreSideEffectFinder(KeyspaceView snapshot) throws InvalidSnapshotException {
+        this.snapshot = snapshot;
+        visitSnapshotObjects(BlockingWebhookFinder::isWebhookConfiguration, webhooks::addWebhookConfiguration);
+    }
+
+    @Override
+    public void accept(KeyChange change) {
+        var object = change.toRegistryKey();
+        if (MACHINES.contains(object.resource()) && change.effect() != ChangeType.REVERTED) {
+            recordAffectedObject(RestoreSideEffect.MACHINES, object);
+        }
+        if (change.effect() == ChangeType.REVERTED && change.key().endsWith("/configmaps/kube-system/kubeadm-config")) {
+            recordAffectedObject(RestoreSideEffect.KUBEADM_CONFIG, object);
+        }
+        switch (change.effect()) {
+            case DELETED -> onKeyDeleted(change.key(), object);
+            case RESTORED -> onKeyRestored(change.key(), object);
+            case REVERTED -> {
+                if (object.resource().equals("jobs")) {
+                    recordSideEffectIfMatching(
+                            RestoreSideEffect.REPEATED_JOBS, change.key(), RestoreSideEffectFinder::isUnfinishedJob);
+                }
+            }
+        }
+    }
+
+    private void onKeyDeleted(String key, RegistryKey object) {
+        switch (object.resource()) {
+            case "nodes" -> recordAffectedObject(RestoreSideEffect.UNREGISTERED_NODES, object);
+            case "pods" -> deletedPods.add(key);
+            case "persistentvolumes" -> recordAffectedObject(RestoreSideEffect.ORPHANED_VOLUMES, object);
+            default -> {}
+        }
+    }
+
+    private void onKeyRestored(String key, RegistryKey object) {
+        switch (object.resource()) {
+            case "nodes" -> recordAffectedObject(RestoreSideEffect.RESTORED_NODES, object);
+            case "pods" -> webhooks.recordMissingPod(object);
+            case "jobs" ->
+                recordSideEffectIfMatching(
+                        RestoreSideEffect.REPEATED_JOBS, key, RestoreSideEffectFinder::isUnfinishedJob);
+            case "persistentvolumes" ->
+                recordSideEffectIfMatching(
+                        RestoreSideEffect.RESTORED_VOLUMES,
+                        key,
+                        hasSpecField("persistentVolumeReclaimPolicy", "Delete"));
+            case "services" ->
+                recordSideEffectIfMatching(
+                        RestoreSideEffect.RESTORED_LOAD_BALANCERS, key, hasSpecField("type", "LoadBalancer"));
+            default -> {}
+        }
+    }
+
+    /**
+     * Returns the names of the affected objects, grouped by side effect. Call this method after the last key change has
+     * been passed in.
+     *
+     * @param isMirror tests whether a key in the live cluster belongs to a mirror pod, whose static pod keeps running
+     *     without the object
+     */
+    public Map<RestoreSideEffect, List<String>> collectSideEffects(Predicate<String> isMirror)
+            throws InvalidSnapshotException {
+        deletedPods.stream()
+                .filter(isMirror.negate())
+                .forEach(key -> recordAffectedObject(RestoreSideEffect.TERMINATED_PODS, RegistryKey.of(key)));
+        deletedPods.clear();
+        // Decoding pods is expensive, so decode them only if the snapshot has admission webhooks.
+        if (webhooks.hasWebhooks()) {
+            visitSnapshotObjects(webhooks::isPossibleWebhookBackend, webhooks::addWebhookBackend);
+        }
+        var blocking = webhooks.findBlockingWebhooks();
+        if (!blocking.isEmpty()) {
+            found.put(RestoreSideEffect.BLOCKING_WEBHOOKS, blocking);
+        }
+        return Collections.unmodifiableMap(found);
+    }
+
+    private void visitSnapshotObjects(Predicate<RegistryKey> filter, BiConsumer<RegistryKey, JsonNode> visitor)
+            throws InvalidSnapshotException {
+        snapshot.forEachKey(
+                key -> filter.test(RegistryKey.of(key.keyAsString())),
+                key -> UnstructuredObject.tryDecodeFields(key.valueBytes())
+                        .ifPresent(fields -> visitor.accept(RegistryKey.of(key.keyAsString()), fields)));
+    }
+
+    private void recordAffectedObject(RestoreSideEffect effect, RegistryKey object) {
+        found.computeIfAbsent(effect, _ -> new ArrayList<>())
+                .add((object.namespace().isEmpty() ? "" : object.namespace() + "/") + object.name());
+    }
+
+    private void recordSideEffectIfMatching(RestoreSideEffect effect, String key, Predicate<JsonNode> filter) {
+        if (findObject(key).filter(filter).isPresent()) {
+            recordAffectedObject(effect, RegistryKey.of(key));
+        }
+    }
+
+    private Optional<ObjectNode> findObject(String key) {
+        try {
+            return snapshot.findKey(key.getBytes(StandardCharsets.UTF_8))
+                    .flatMap(found -> UnstructuredObject.tryDecodeFields(found.valueBytes()));
+        } catch (InvalidSnapshotException damaged) {
+            // Ignore the error here, because the snapshot comparison reads the same pages and reports the corruption.
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isUnfinishedJob(JsonNode job) {
+        return !UnstructuredObject.isFinishedJob(job)
+                && !job.at("/spec/suspend").asBoolean(false);
+    }
+
+    private static Predicate<JsonNode> hasSpecField(String field, String value) {
+        return object -> object.path("spec").path(field).asString("").equals(value);
+    }
+}

@@ -1,0 +1,74 @@
+package dev.runbook.etcd.operations.upgrade;
+
+import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.cluster.model.StartupRequirement;
+import dev.runbook.etcd.core.config.startup.EtcdVersion;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The etcd version that the members ran before a run changed it, taken from the version checks in the run's rollback
+ * plan.
+ *
+ * @param image the container image, if the members run as static pods
+ * @param upgraded whether the run installed a later version
+ */
+public record PreviousEtcdVersion(String version, Optional<String> image, boolean upgraded) {
+    /**
+     * Returns the etcd version from before a run. Returns empty if the run did not change the version, or if the
+     * members had different versions.
+     */
+    static Optional<PreviousEtcdVersion> of(List<RunPlan.Step> steps) {
+        var waits = steps.stream()
+                .filter(step -> step.roles().contains(ControlPlaneRoles.CHANGES_ETCD_VERSION))
+                .flatMap(step -> step.actions().values().stream())
+                .flatMap(List::stream)
+                .filter(WaitForProbeAction.class::isInstance)
+                .map(WaitForProbeAction.class::cast)
+                .toList();
+        var before = findExpectedEtcdVersions(waits, ActionExecutionPhase.BACKWARD);
+        if (before.size() != 1 || before.equals(findExpectedEtcdVersions(waits, ActionExecutionPhase.FORWARD))) {
+            return Optional.empty();
+        }
+        var image = waits.stream()
+                .flatMap(wait -> wait.probe() instanceof ControlPlaneProbe.StartupRequirementsProbe(var needs)
+                        ? needs.stream()
+                        : Stream.empty())
+                .flatMap(need -> need instanceof StartupRequirement.RequiredImage found
+                        ? Stream.of(found.name())
+                        : Stream.empty())
+                .filter(name -> name.contains(before.getFirst().toString()))
+                .findFirst();
+        return Optional.of(new PreviousEtcdVersion(
+                before.getFirst().toString(),
+                image,
+                before.getFirst()
+                        .isBefore(findExpectedEtcdVersions(waits, ActionExecutionPhase.FORWARD)
+                                .getFirst())));
+    }
+
+    private static List<EtcdVersion> findExpectedEtcdVersions(
+            List<WaitForProbeAction> waits, ActionExecutionPhase direction) {
+        return waits.stream()
+                .filter(wait -> wait.direction() == direction)
+                .flatMap(wait -> wait.probe() instanceof ControlPlaneProbe.MemberVersionProbe runs
+                        ? EtcdVersion.find(runs.version()).stream()
+                        : Stream.empty())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the name of the shipped runbook that takes the cluster to the previous etcd version. */
+    String selectRunbook() {
+        return upgraded ? "downgrade-etcd" : "upgrade-etcd";
+    }
+
+    List<String> buildInputs(String run) {
+        return List.of("version=" + version, image.map(name -> "image=" + name).orElse("retained_by=" + run));
+    }
+}
