@@ -56,6 +56,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>dev.runbook</groupId>
+          <artifactId>runbook-etcd-objects</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>com.networknt</groupId>
           <artifactId>json-schema-validator</artifactId>
           <scope>test</scope>

@@ -140,14 +140,14 @@ record RevertWorkflow(
             terminal.printNote(
                     "  " + SuggestedCommand.of("revert", earlier.runId()).withInputs("database_only=true"));
         }
-        if (salvageResult != ExitCode.BAD_INPUT && Files.exists(EtcdRecoveryStrategy.resolveSafetySnapshot(earlier))) {
+        if (salvageResult != ExitCode.BAD_INPUT && Files.exists(RestoreReversal.resolveSafetySnapshot(earlier))) {
             terminal.printNote(
                     "If the retained data cannot be used, restore the snapshot that was taken at the start of"
                             + " the run. That snapshot may lack the last writes before the restore:");
             terminal.printNote("  "
                     + SuggestedCommand.of("revert", earlier.runId())
                             .withInputs(reversal.findSnapshotInput() + "="
-                                    + EtcdRecoveryStrategy.resolveSafetySnapshot(earlier)));
+                                    + RestoreReversal.resolveSafetySnapshot(earlier)));
         }
     }
 

@@ -1,8 +1,6 @@
 package dev.runbook.etcd.operations;
 
-import dev.runbook.api.action.Probe;
 import dev.runbook.api.facts.Facts;
-import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
@@ -11,32 +9,18 @@ import dev.runbook.engine.runtime.facts.FactGatherer;
 import dev.runbook.engine.runtime.facts.FactProvider;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.availability.SystemStepRule;
-import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
-import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
-import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
-import dev.runbook.etcd.cluster.facts.gather.UnreachableMemberCheck;
-import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigRule;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
-import dev.runbook.etcd.operations.certificates.CertificateRenewer;
-import dev.runbook.etcd.operations.newsite.NewControlPlaneFactCollector;
-import dev.runbook.etcd.operations.restore.ReplayFactCollector;
-import dev.runbook.etcd.operations.upgrade.DirectoryFactCollector;
-import dev.runbook.etcd.operations.upgrade.VersionFactCollector;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Supplies the {@link ClusterFacts}, and answers each {@link ClusterFactRequest}. */
+/** Supplies the {@link ClusterFacts}, and lets each capability answer the requests of its steps. */
 public final class ClusterFactProvider implements FactProvider {
     /**
      * The prefix of the {@code snapshot=FILE} argument. All shipped runbooks use this name for their snapshot input.
@@ -106,58 +90,10 @@ public final class ClusterFactProvider implements FactProvider {
     @Override
     public Facts gatherRequested(Facts gathered, List<HostFactRequest> requests, FactSources sources)
             throws UnfulfilledRequestException {
-        var fleet = sources.fleet();
-        var facts = UnreachableMemberCheck.checkExcludedMembersAreDown(fleet, ClusterFacts.from(gathered));
-        var dataCopies = new LinkedHashSet<ClusterFactRequest.MemberDataRequest>();
-        var probes = new HashMap<String, List<Probe>>();
-        var newHosts = new LinkedHashMap<String, ClusterFactRequest.NewHostConfigRequest>();
-        var renewal = Optional.<ClusterFactRequest.CertificateRenewalRequest>empty();
-        var replays = new LinkedHashSet<ClusterFactRequest.ReplayRequest>();
-        boolean withKubelets = false;
-        boolean withStoppedMembers = false;
-        for (var each : requests) {
-            if (!(each.request() instanceof ClusterFactRequest own)) {
-                continue;
-            }
-            switch (own) {
-                case ClusterFactRequest.MemberDataRequest copy -> dataCopies.add(copy);
-                case ClusterFactRequest.DirectoryListingRequest(var path) ->
-                    facts = DirectoryFactCollector.addDirectoryFacts(facts, fleet, each.host(), path);
-                case ClusterFactRequest.ProbeRequest(var probe) ->
-                    probes.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(probe);
-                case ClusterFactRequest.ReplayRequest replay -> replays.add(replay);
-                case ClusterFactRequest.StoppedMembersRequest _ -> withStoppedMembers = true;
-                case ClusterFactRequest.KubeletVersionsRequest _ -> withKubelets = true;
-                case ClusterFactRequest.CertificateRenewalRequest request ->
-                    renewal = Optional.of(renewal.orElse(request));
-                case ClusterFactRequest.NewHostConfigRequest request -> newHosts.put(each.host(), request);
-            }
+        var facts = gathered;
+        for (var capability : EtcdPlugin.CAPABILITIES) {
+            facts = capability.gatherRequested(facts, requests, sources);
         }
-        if (withStoppedMembers) {
-            facts = new RunningClusterReader(fleet, facts).addDataOutsideCluster();
-        }
-        for (var copy : dataCopies) {
-            facts = MemberDataFactCollector.addMemberDataFacts(facts, fleet, copy);
-        }
-        if (renewal.isPresent()) {
-            try {
-                facts = new CertificateRenewer(renewal.get(), sources.files(), sources.now())
-                        .renewAndAddToFacts(facts, fleet, sources.simulated());
-            } catch (IOException e) {
-                throw new UnfulfilledRequestException(
-                        Problem.onCommandLine("no-ca-key", "cannot sign certificates: " + e.getMessage(), ""), e);
-            }
-        }
-        facts = VersionFactCollector.addVersionFacts(facts, fleet, probes, withKubelets);
-        var site = new NewControlPlaneFactCollector(
-                        fleet,
-                        facts,
-                        CachingSnapshotReader.of(sources.files()),
-                        sources.files().remote())
-                .collectFactsForNewHosts(newHosts);
-        var sans =
-                renewal.map(ClusterFactRequest.CertificateRenewalRequest::sans).orElse(List.of());
-        var all = gathered.with(facts).with(site).with(new KubeadmConfigRule.AddedSans(sans));
-        return replays.isEmpty() ? all : all.with(ReplayFactCollector.collect(replays, fleet, facts, sources.files()));
+        return facts;
     }
 }

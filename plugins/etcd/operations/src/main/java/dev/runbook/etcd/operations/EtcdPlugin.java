@@ -17,17 +17,17 @@ import java.util.List;
 
 /** The step types for etcd and the Kubernetes control plane. */
 public final class EtcdPlugin implements Plugin {
-    /** The capabilities, in the order of the reference documentation. */
+    /** The capabilities, in the order of the reference documentation and of fact gathering. New hosts come last, because their facts are derived from those of the other hosts. */
     static final List<Capability> CAPABILITIES = List.of(
             new ClusterCapability(),
             new BackupCapability(),
             new RestoreCapability(),
-            new NewSiteCapability(),
             new MembersCapability(),
             new UpgradeCapability(),
             new MaintenanceCapability(),
+            new CertificatesCapability(),
             new EncryptionCapability(),
-            new CertificatesCapability());
+            new NewSiteCapability());
 
     @Override
     public int apiVersion() {

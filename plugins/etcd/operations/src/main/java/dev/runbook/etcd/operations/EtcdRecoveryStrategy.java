@@ -13,8 +13,6 @@ import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.operations.restore.EtcdRevertPlanner;
 import dev.runbook.etcd.operations.restore.RestoreReversal;
-import dev.runbook.etcd.operations.upgrade.PreviousEtcdVersion;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -53,27 +51,29 @@ public final class EtcdRecoveryStrategy implements RecoveryStrategy {
     @Override
     public Optional<RevertPlan.Method> planRevert(
             Engine engine, PreviousRun run, RunbookLoadRequest given, PlanListener listener) throws UsageException {
+        for (var capability : EtcdPlugin.CAPABILITIES) {
+            var method = capability.planLosslessRevert(run);
+            if (method.isPresent()) {
+                return method;
+            }
+        }
         return new EtcdRevertPlanner(engine, run, given, listener).plan();
     }
 
     @Override
     public String describeManualRevert(PreviousRun run, RunbookLoadRequest given) {
-        return PreviousEtcdVersion.of(run.plan().steps())
-                .map(previous -> "To return to etcd " + previous.version() + " when all members are up, run:\n  "
-                        + SuggestedCommand.apply(previous.selectRunbook())
-                                .withInputs(previous.buildInputs(run.runId()))
-                                .inBackticks())
-                .orElseGet(() -> RestoreReversal.describeAlternative(run, given));
+        for (var capability : EtcdPlugin.CAPABILITIES) {
+            var description = capability.describeLosslessRevert(run);
+            if (description.isPresent()) {
+                return description.get();
+            }
+        }
+        return RestoreReversal.describeAlternative(run, given);
     }
 
     @Override
     public Optional<String> findBackupKind(PreviousRun run) {
         return hasRole(run, ControlPlaneRoles.SAVES_SNAPSHOT) ? Optional.of("snapshot") : Optional.empty();
-    }
-
-    /** Returns the path of the snapshot that a run took before its changes. The file may not exist. */
-    public static Path resolveSafetySnapshot(PreviousRun run) {
-        return Path.of(run.startEvent().call().artifacts()).resolve("snapshot.db");
     }
 
     /** Returns whether a run has left control plane components stopped. A revert starts only the components that it stops. */

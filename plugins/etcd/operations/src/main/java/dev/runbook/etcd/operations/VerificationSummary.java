@@ -10,7 +10,6 @@ import dev.runbook.engine.runtime.text.MultiHostOutputLine;
 import dev.runbook.etcd.cluster.action.BackupAction;
 import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.action.EtcdDataAction;
-import dev.runbook.etcd.cluster.action.MaintenanceAction;
 import dev.runbook.etcd.cluster.action.StreamSnapshot;
 import dev.runbook.etcd.operations.restore.RestoreDrillTimer;
 import java.util.ArrayList;
@@ -65,21 +64,17 @@ public final class VerificationSummary {
     }
 
     /**
-     * Returns a warning if a health check passed with a caveat, or if defragmentation blocked an etcd member for a long
-     * time.
+     * Returns a warning if a health check passed with a caveat, or if an action took long enough to affect clients.
      */
     public Optional<Problem> findWarning(RunEvent event) {
         if (event instanceof RunEvent.ActionEnded ended
-                && ended.result() instanceof ActionResult.SuccessResult(var took, var _, var _)
-                && findAction(ended) instanceof MaintenanceAction.DefragmentMember
-                && took.compareTo(MaintenanceAction.DefragmentMember.LONG_PAUSE) > 0) {
-            return Optional.of(Problem.onHost(
-                            ended.host(),
-                            "long-pause",
-                            "the etcd member was unresponsive for " + took.toSeconds() + " s during defragmentation",
-                            "check whether any Kubernetes controllers restarted, because requests to this member timed"
-                                    + " out during defragmentation")
-                    .asWarning());
+                && ended.result() instanceof ActionResult.SuccessResult(var took, var _, var _)) {
+            for (var capability : EtcdPlugin.CAPABILITIES) {
+                var warning = capability.checkActionDuration(ended.host(), findAction(ended), took);
+                if (warning.isPresent()) {
+                    return warning;
+                }
+            }
         }
         return event instanceof RunEvent.ActionEnded ended
                         && ended.result() instanceof ActionResult.SuccessResult(var _, var note, var _)

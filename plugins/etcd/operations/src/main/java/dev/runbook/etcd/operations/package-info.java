@@ -1,4 +1,4 @@
-/** The built-in step types, each in its own subpackage, and the registry that lists them. */
+/** Registers the capabilities, and combines them into the extensions that the engine calls. Each package below is one capability. */
 @NullMarked
 package dev.runbook.etcd.operations;
 

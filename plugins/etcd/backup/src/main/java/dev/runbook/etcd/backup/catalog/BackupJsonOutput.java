@@ -1,16 +1,16 @@
 package dev.runbook.etcd.backup.catalog;
 
 import dev.runbook.api.step.Doc;
+import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import dev.runbook.etcd.backup.BackupCheckResult;
 import dev.runbook.etcd.backup.bundle.BackupCompletenessFinding;
 import dev.runbook.etcd.backup.retention.StoredBackup.IntegrityStatus;
-import dev.runbook.etcd.doctor.reports.EtcdJsonOutput;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /** The JSON output records that describe the backups in a backup store. */
-public sealed interface BackupJsonOutput extends EtcdJsonOutput {
+public sealed interface BackupJsonOutput extends JsonOutputRecord.PluginJsonOutput {
     @Doc("A backup in a store.")
     record Backup(
             String cluster,

@@ -11,6 +11,7 @@ import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
+import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -61,6 +62,14 @@ public final class ControlPlaneAvailability implements PluginFacts {
                 ? votingHosts.size() + findHostsWithoutFacts(facts, ETCD_GROUP).size()
                 : (int) listed.stream().filter(peer -> !peer.learner()).count();
         return new ControlPlaneAvailability(facts, states, votingHosts, voters);
+    }
+
+    /** Returns the members and API servers that are predicted to be serving requests when a step starts. */
+    public static ControlPlaneAvailability beforeStep(ControlPlaneContext context) {
+        return context.general()
+                .facts()
+                .find(ControlPlaneAvailability.class)
+                .orElseGet(() -> fromClusterFacts(context.cluster()));
     }
 
     /** Returns the member list, preferably from a member that has a leader, or an empty list if no member responded. */

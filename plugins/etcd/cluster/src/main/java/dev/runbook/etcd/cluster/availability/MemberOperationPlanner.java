@@ -37,7 +37,9 @@ public record MemberOperationPlanner(
     /** The time after which etcdctl and API servers abandon a request. */
     public static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final String MEMBER_UNAVAILABLE = "member-unavailable";
+    /** The problem code for a member that is not healthy. */
+    public static final String MEMBER_UNAVAILABLE = "member-unavailable";
+
     private static final String NO_SPACE = "NOSPACE ";
 
     /** Plans the step for the host's member, or rejects the step if the cluster is not healthy. */
@@ -104,90 +106,6 @@ public record MemberOperationPlanner(
                         + SuggestedCommands.formatApplyCommand(context.cluster(), "rejoin", "member=" + context.host());
     }
 
-    /** Plans maintenance that restarts no member. Members that are down may be skipped while there is a quorum. */
-    public static StepPlan planMaintenanceStep(
-            ControlPlaneContext context, List<String> allow, Function<MemberOperationPlanner, StepPlan> plan) {
-        var member = context.facts().member();
-        if (member.isEmpty()) {
-            return context.reportMissingComponent("no etcd member is configured on this host");
-        }
-        var healthy = context.cluster()
-                .memberStatuses()
-                .filter(status -> status.leaderId().isPresent());
-        if (healthy.map(MemberStatusResult.ReachableMemberStatus::clusterId)
-                        .distinct()
-                        .count()
-                != 1) {
-            // If the cluster has no quorum, no member can be skipped. Use the normal health check, which reports why
-            // each member is unreachable.
-            return planStepIfClusterIsHealthy(context, plan);
-        }
-        return LiveEtcdCluster.planStepWithLiveCluster(
-                context,
-                cluster -> context.facts()
-                        .findMemberStatusIfLeaderKnown()
-                        .map(status -> new MemberOperationPlanner(context, member.get(), status, cluster)
-                                .planStepToleratingUnavailableMembers(allow, plan))
-                        .orElseGet(() -> PlannedActions.noOp("skipped: the member on this host is not healthy")));
-    }
-
-    private StepPlan planStepToleratingUnavailableMembers(
-            List<String> allow, Function<MemberOperationPlanner, StepPlan> plan) {
-        var down = cluster.members().stream()
-                .filter(peer -> !peer.learner() && !cluster.isServing(peer))
-                .toList();
-        var errors = new ArrayList<>(findProblems(down));
-        var warnings = new ArrayList<Problem>();
-        for (var peer : down) {
-            var problem = createProblemForUnavailableMember(peer, allow.contains(MEMBER_UNAVAILABLE));
-            (problem.isError() ? errors : warnings).add(problem);
-        }
-        if (!errors.isEmpty()) {
-            return new StepPlan.PlanningFailure(errors);
-        }
-        var result = plan.apply(this);
-        if (!(result instanceof PlannedActions planned)) {
-            return result;
-        }
-        warnings.addAll(planned.warnings());
-        return PlannedActions.builder()
-                .actions(planned.actions())
-                .outputs(planned.outputs())
-                .notes(planned.notes())
-                .diffs(planned.diffs())
-                .warnings(warnings)
-                .build();
-    }
-
-    private Problem createProblemForUnavailableMember(MemberStatusResult.ClusterMember peer, boolean allowed) {
-        var name = LiveEtcdCluster.formatMemberName(peer);
-        var reason = context.cluster().hosts().values().stream()
-                .filter(host ->
-                        host.member().flatMap(cluster::findMemberListEntry).equals(Optional.of(peer)))
-                .findFirst()
-                .map(host -> MemberDiagnostics.describeUnreachableReason(host).orElse("the member has no leader"))
-                .orElse("the member's host is not part of this run");
-        var quorum = cluster.quorum();
-        var summary = "member " + name + " is not healthy (" + reason + ")"
-                + (quorum.serving() > quorum.requiredVoters()
-                        ? ""
-                        : ", so the cluster loses quorum while another member is being defragmented");
-        return allowed
-                ? Problem.onCommandLine(
-                                MEMBER_UNAVAILABLE,
-                                summary,
-                                "member " + name
-                                        + " still needs to be defragmented: run this runbook again when the member is"
-                                        + " healthy, or remove it with "
-                                        + SuggestedCommands.formatRemoveMemberCommand(context.cluster(), peer))
-                        .asWarning()
-                : Problem.onCommandLine(
-                        MEMBER_UNAVAILABLE,
-                        summary,
-                        "start the member, or continue without it by passing -e allow=member-unavailable (or allow: on"
-                                + " this step)");
-    }
-
     /** Plans a cluster-wide operation on the first host that has a member. The other hosts get no actions. */
     public static StepPlan planStepOnFirstMemberHost(
             ControlPlaneContext context, Function<MemberOperationPlanner, StepPlan> plan) {
@@ -197,7 +115,8 @@ public record MemberOperationPlanner(
                 : PlannedActions.noOp("runs once, on " + first);
     }
 
-    private List<Problem> findProblems(List<MemberStatusResult.ClusterMember> repaired) {
+    /** Reports learners, alarms other than NOSPACE, and unhealthy members other than the given ones. */
+    public List<Problem> findProblems(List<MemberStatusResult.ClusterMember> repaired) {
         var problems = new ArrayList<Problem>();
         for (var peer : cluster.members()) {
             var name = "member " + LiveEtcdCluster.formatMemberName(peer);

@@ -56,7 +56,7 @@ public final class RollingRestart {
 
     private RollingRestart(ControlPlaneContext context, List<Action> change, Set<ControlPlaneService> declared) {
         this.context = context;
-        this.availability = context.availability();
+        this.availability = ControlPlaneAvailability.beforeStep(context);
         this.change = change;
         this.declared = declared;
     }

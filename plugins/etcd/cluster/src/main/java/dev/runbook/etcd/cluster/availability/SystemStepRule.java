@@ -224,7 +224,7 @@ public final class SystemStepRule implements PlanRule {
         var removed = Path.of(path).normalize();
         var member = context.facts().member();
         if (member.isEmpty()
-                || !context.availability()
+                || !ControlPlaneAvailability.beforeStep(context)
                         .getServiceState(context.host(), ControlPlaneService.ETCD)
                         .mayBeServing()) {
             return false;

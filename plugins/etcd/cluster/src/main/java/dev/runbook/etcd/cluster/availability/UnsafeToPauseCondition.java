@@ -59,7 +59,7 @@ record UnsafeToPauseCondition(String description, String hint) {
         var initial = ControlPlaneAvailability.fromClusterFacts(context.cluster());
         var services = Stream.of(ControlPlaneService.values())
                 .filter(service -> initial.getServiceState(host, service).mayBeServing()
-                        && !context.availability()
+                        && !ControlPlaneAvailability.beforeStep(context)
                                 .getServiceState(host, service)
                                 .mayBeServing())
                 .map(ControlPlaneService::description);

@@ -1,4 +1,4 @@
-/** Logic shared by steps that change the etcd version, or change one member at a time in a running cluster. */
+/** Predicts which members and API servers are serving during a plan, and makes restarts rolling so that enough remain. */
 @NullMarked
 package dev.runbook.etcd.cluster.availability;
 

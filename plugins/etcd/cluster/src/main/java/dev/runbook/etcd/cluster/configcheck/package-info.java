@@ -1,4 +1,4 @@
-/** Reads the configuration of the control plane's components as flat settings, and resolves the references in them. */
+/** Finds faults in the configuration of components, such as references to missing files or to wrong addresses. */
 @NullMarked
 package dev.runbook.etcd.cluster.configcheck;
 

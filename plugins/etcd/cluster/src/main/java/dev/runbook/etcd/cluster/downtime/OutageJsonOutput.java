@@ -2,15 +2,15 @@ package dev.runbook.etcd.cluster.downtime;
 
 import dev.runbook.api.step.Doc;
 import dev.runbook.engine.controller.reports.json.JsonOutputMapper;
+import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import dev.runbook.engine.formats.text.EnumNames;
-import dev.runbook.etcd.doctor.reports.EtcdJsonOutput;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** JSON output lines about API downtime. */
-public sealed interface OutageJsonOutput extends EtcdJsonOutput {
+public sealed interface OutageJsonOutput extends JsonOutputRecord.PluginJsonOutput {
     @Doc("The estimated API downtime of a plan.")
     record ExpectedOutage(
             double seconds,

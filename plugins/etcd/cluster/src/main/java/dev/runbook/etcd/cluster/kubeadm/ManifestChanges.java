@@ -9,12 +9,12 @@ import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmSetting.ComponentFlag;
+import dev.runbook.etcd.cluster.model.HostNameMatcher;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.core.config.MemberConfigException;
 import dev.runbook.etcd.core.config.StaticPodManifest;
 import dev.runbook.etcd.core.config.startup.EtcdFlagChanges;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
-import dev.runbook.etcd.operations.newsite.ControlPlaneObjectRewriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -212,7 +212,7 @@ final class ManifestChanges {
                         ApiServerFacts.of(host).stream().flatMap(api -> api.resolveAddresses().stream()))
                 .toList();
         return name.equals("advertise-address")
-                || ControlPlaneObjectRewriter.buildHostPattern(hostNames)
+                || HostNameMatcher.buildHostPattern(hostNames)
                         .matcher(value.get())
                         .find();
     }

@@ -11,6 +11,7 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.availability.ControlPlaneAvailability;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.ControlPlaneStepConditions;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
@@ -71,7 +72,7 @@ public final class StartApiServerStep extends ControlPlaneStep<StartApiServerSte
             return StepPlan.PlannedActions.of(actions.toList());
         }
         var reason = "no step of this run stopped an API server on this host";
-        return context.availability()
+        return ControlPlaneAvailability.beforeStep(context)
                         .getServiceState(context.host(), ControlPlaneService.API_SERVER)
                         .mayBeServing()
                 ? StepPlan.PlannedActions.noOp(reason)

@@ -6,7 +6,6 @@ import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.availability.ControlPlaneAvailability;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
@@ -32,13 +31,6 @@ public record ControlPlaneContext(StepContext general, ClusterFacts cluster) {
     /** Returns the hosts on which this plan sets up a control plane. */
     public NewControlPlaneFacts site() {
         return general.facts().find(NewControlPlaneFacts.class).orElse(NewControlPlaneFacts.NONE);
-    }
-
-    /** Returns the members and API servers that are predicted to be serving requests when this step starts. */
-    public ControlPlaneAvailability availability() {
-        return general.facts()
-                .find(ControlPlaneAvailability.class)
-                .orElseGet(() -> ControlPlaneAvailability.fromClusterFacts(cluster));
     }
 
     public SnapshotReader snapshots() {

@@ -1,4 +1,4 @@
-/** Logic shared by step types, such as stopping static pods and units and laying out data directories. */
+/** The base class and the context of every step type, and the explanations and hints that their errors share. */
 @NullMarked
 package dev.runbook.etcd.cluster.planning;
 

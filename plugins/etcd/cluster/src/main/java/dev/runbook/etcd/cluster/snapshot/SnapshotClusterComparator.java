@@ -158,7 +158,7 @@ public final class SnapshotClusterComparator {
                         fleet.node(host.host()), host.member().orElseThrow().databasePath(), snapshot);
     }
 
-    static List<String> describeOtherChanges(Node node, String path, KeyspaceView snapshot)
+    public static List<String> describeOtherChanges(Node node, String path, KeyspaceView snapshot)
             throws InvalidSnapshotException {
         var changes = new ArrayList<String>();
         try {

@@ -1,8 +1,8 @@
 package dev.runbook.etcd.cluster.snapshot;
 
 import dev.runbook.api.step.Doc;
+import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import dev.runbook.etcd.core.objects.KeyChange;
-import dev.runbook.etcd.doctor.reports.EtcdJsonOutput;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * The JSON output records that describe which Kubernetes objects a snapshot restore would delete, recreate or revert.
  */
-public sealed interface SnapshotDiffJsonOutput extends EtcdJsonOutput {
+public sealed interface SnapshotDiffJsonOutput extends JsonOutputRecord.PluginJsonOutput {
     @Doc("The snapshot that is being compared.")
     record SnapshotAge(
             @Doc("The snapshot, as specified on the command line.")

@@ -1,13 +1,13 @@
 package dev.runbook.etcd.cluster.snapshot;
 
 import dev.runbook.api.step.Doc;
-import dev.runbook.etcd.doctor.reports.EtcdJsonOutput;
+import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** JSON output lines about the contents of a snapshot. */
-public sealed interface SnapshotJsonOutput extends EtcdJsonOutput {
+public sealed interface SnapshotJsonOutput extends JsonOutputRecord.PluginJsonOutput {
     @Doc("The result of the snapshot status command.")
     record SnapshotStatus(
             @Doc("The hash that etcdctl and etcdutl report, in decimal.")

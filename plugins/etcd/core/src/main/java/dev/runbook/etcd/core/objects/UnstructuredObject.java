@@ -87,15 +87,15 @@ public record UnstructuredObject(ObjectNode fields, List<String> undecoded) {
                 && metadata().path("namespace").asString("").equals(key.namespace());
     }
 
-    String getStringField(String field) {
+    public String getStringField(String field) {
         return fields.path(field).asString("");
     }
 
-    JsonNode metadata() {
+    public JsonNode metadata() {
         return fields.path("metadata");
     }
 
-    Optional<String> findControllerUid() {
+    public Optional<String> findControllerUid() {
         for (JsonNode owner : metadata().path("ownerReferences")) {
             if (owner.path("controller").asBoolean(false)) {
                 return Optional.of(owner.path("uid").asString(""));

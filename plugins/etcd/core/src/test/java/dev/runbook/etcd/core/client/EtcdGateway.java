@@ -19,16 +19,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Sends requests to etcd's JSON gateway, so that etcd itself encodes the requests that end up in the log. */
-final class EtcdGateway {
+public final class EtcdGateway {
     private EtcdGateway() {}
 
     /** Returns the response, which has no header if etcd refused the request. Byte arrays are sent as base64. */
-    static JsonNode call(LocalEtcd member, String path, Map<String, ?> request) throws IOException {
+    public static JsonNode call(LocalEtcd member, String path, Map<String, ?> request) throws IOException {
         return call(member, path, request, "");
     }
 
     /** Sends a request with the token of a user, or without one if the token is empty. */
-    static JsonNode call(LocalEtcd member, String path, Map<String, ?> request, String token) throws IOException {
+    public static JsonNode call(LocalEtcd member, String path, Map<String, ?> request, String token)
+            throws IOException {
         // HttpClient cannot read the trailers that etcd 3.4 appends to an error.
         var post = (HttpURLConnection) URI.create("http://127.0.0.1:" + member.clientPort + "/v3/" + path)
                 .toURL()
@@ -50,7 +51,7 @@ final class EtcdGateway {
     }
 
     /** Reads all keys with a linearizable read, waiting for the member to start or to elect a leader. */
-    static JsonNode readAllKeys(LocalEtcd member) throws InterruptedException {
+    public static JsonNode readAllKeys(LocalEtcd member) throws InterruptedException {
         var failure = "";
         for (var end = Instant.now().plusSeconds(90); Instant.now().isBefore(end); Thread.sleep(30)) {
             try {
@@ -66,11 +67,11 @@ final class EtcdGateway {
         throw new AssertionError("etcd in " + member.directory + " does not serve reads: " + failure);
     }
 
-    static long getRevision(JsonNode response) {
+    public static long getRevision(JsonNode response) {
         return response.at("/header/revision").asLong(0);
     }
 
-    static Path saveSnapshot(LocalEtcd member, Path file) throws IOException, EtcdClientException {
+    public static Path saveSnapshot(LocalEtcd member, Path file) throws IOException, EtcdClientException {
         try (var client = member.reader();
                 var target = Files.newOutputStream(file)) {
             client.streamSnapshot(Optional::empty, Duration.ofMinutes(1), target, (_, _) -> {});
@@ -79,7 +80,7 @@ final class EtcdGateway {
     }
 
     /** Reads the first segment up to the start of its preallocated space. */
-    static byte[] readSegment(Path dataDirectory) throws IOException {
+    public static byte[] readSegment(Path dataDirectory) throws IOException {
         try (var source = Files.newInputStream(dataDirectory.resolve("member/wal/" + ReplayLogWriter.SEGMENT))) {
             var segment = new ByteArrayOutputStream();
             byte[] chunk;
@@ -91,7 +92,7 @@ final class EtcdGateway {
         }
     }
 
-    static WriteAheadLog parseLog(byte[] segment) {
+    public static WriteAheadLog parseLog(byte[] segment) {
         return new WriteAheadLog(List.of(new WriteAheadLog.Segment("first.wal", MemorySegment.ofArray(segment))));
     }
 }

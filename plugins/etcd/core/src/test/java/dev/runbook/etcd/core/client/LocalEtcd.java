@@ -19,7 +19,7 @@ public final class LocalEtcd implements AutoCloseable {
 
     public final Path directory;
     public final int clientPort;
-    final String peerUrl;
+    public final String peerUrl;
     private final Process process;
 
     private LocalEtcd(Path directory, int clientPort, String peerUrl, Process process) {

@@ -1,6 +1,7 @@
 package dev.runbook.etcd.doctor.reports;
 
 import dev.runbook.api.step.Doc;
+import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import dev.runbook.etcd.doctor.diagnosis.CauseKind;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis;
 import dev.runbook.etcd.doctor.diagnosis.Premise;
@@ -10,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** JSON output lines about the health of a running control plane. */
-public sealed interface HealthJsonOutput extends EtcdJsonOutput {
+public sealed interface HealthJsonOutput extends JsonOutputRecord.PluginJsonOutput {
     @Doc("A certificate used by the control plane.")
     record Certificate(String host, String path, String subject, String issuer, Instant expires, boolean authority)
             implements HealthJsonOutput {}

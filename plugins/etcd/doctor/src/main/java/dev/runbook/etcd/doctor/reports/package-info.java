@@ -1,4 +1,4 @@
-/** Renders a diagnosis as an HTML page and as Prometheus metrics. */
+/** Renders a diagnosis as JSON lines, as an HTML page and as Prometheus metrics. */
 @NullMarked
 package dev.runbook.etcd.doctor.reports;
 

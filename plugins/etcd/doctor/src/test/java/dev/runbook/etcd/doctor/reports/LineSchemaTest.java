@@ -11,7 +11,12 @@ import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import dev.runbook.engine.controller.reports.json.LineSchema;
 import dev.runbook.engine.controller.reports.json.RunEventJsonOutput;
 import dev.runbook.engine.formats.text.EnumNames;
+import dev.runbook.etcd.backup.catalog.BackupJsonOutput;
+import dev.runbook.etcd.cluster.downtime.OutageJsonOutput;
 import dev.runbook.etcd.cluster.facts.file.FactsFile;
+import dev.runbook.etcd.cluster.snapshot.SnapshotDiffJsonOutput;
+import dev.runbook.etcd.cluster.snapshot.SnapshotJsonOutput;
+import dev.runbook.etcd.objects.history.HistoryJsonOutput;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
@@ -33,7 +38,15 @@ class LineSchemaTest {
     private static final String SCHEMA = "../../../../../../docs/schema/events.json";
 
     private static List<Class<?>> lineTypes() {
-        return Stream.concat(leafTypes(JsonOutputRecord.class), leafTypes(EtcdJsonOutput.class))
+        return Stream.<Class<?>>of(
+                        JsonOutputRecord.class,
+                        BackupJsonOutput.class,
+                        HealthJsonOutput.class,
+                        HistoryJsonOutput.class,
+                        OutageJsonOutput.class,
+                        SnapshotDiffJsonOutput.class,
+                        SnapshotJsonOutput.class)
+                .flatMap(LineSchemaTest::leafTypes)
                 .filter(Class::isRecord)
                 .sorted(Comparator.comparing(JsonLinesWriter::toTypeName))
                 .toList();

@@ -1,13 +1,13 @@
 package dev.runbook.etcd.objects.history;
 
 import dev.runbook.api.step.Doc;
-import dev.runbook.etcd.doctor.reports.EtcdJsonOutput;
+import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /** The JSON output records of {@code runbook history}. */
-public sealed interface HistoryJsonOutput extends EtcdJsonOutput {
+public sealed interface HistoryJsonOutput extends JsonOutputRecord.PluginJsonOutput {
     @Doc("The period that was examined.")
     record HistoryWindow(
             @Doc("The revision before the first change, or 0 if it is unknown. Without a snapshot, an estimate.")

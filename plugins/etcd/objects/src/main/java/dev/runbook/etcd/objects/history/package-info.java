@@ -1,4 +1,4 @@
-/** Loads the history of Kubernetes objects from write-ahead logs and backups. */
+/** Loads the history of Kubernetes objects from write-ahead logs and backups, and groups the changes into events. */
 @NullMarked
 package dev.runbook.etcd.objects.history;
 

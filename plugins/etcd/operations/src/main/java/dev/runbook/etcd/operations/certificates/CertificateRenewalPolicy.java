@@ -2,7 +2,6 @@ package dev.runbook.etcd.operations.certificates;
 
 import dev.runbook.api.model.UrlHostFormatter;
 import dev.runbook.etcd.cluster.facts.CertificateFile;
-import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.List;
@@ -10,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Decides which certificates must be renewed. */
-record CertificateRenewalPolicy(ClusterFactRequest.CertificateRenewalRequest request) {
+record CertificateRenewalPolicy(CertificateRenewalRequest request) {
     private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
     private static final Pattern DNS_NAME = Pattern.compile("(?![0-9.]+$)(\\*\\.)?" + LABEL + "(\\." + LABEL + ")*");
 

@@ -4,7 +4,6 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.facts.CertificateFile;
-import dev.runbook.etcd.cluster.facts.ClusterFactRequest.CertificateRenewalRequest;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.core.client.EtcdClientException;
 import dev.runbook.etcd.core.client.KeyPairValidator;

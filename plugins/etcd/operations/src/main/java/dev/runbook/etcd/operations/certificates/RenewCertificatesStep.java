@@ -16,7 +16,6 @@ import dev.runbook.engine.transport.HostSideReplacement;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.CertificateFile;
 import dev.runbook.etcd.cluster.facts.CertificateFile.CertificateRole;
-import dev.runbook.etcd.cluster.facts.ClusterFactRequest.CertificateRenewalRequest;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;

@@ -7,6 +7,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.action.EncryptionAction;
+import dev.runbook.etcd.cluster.availability.ControlPlaneAvailability;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
@@ -59,7 +60,7 @@ public final class AddEncryptionKeyStep extends ControlPlaneStep<AddEncryptionKe
                     server.path() + " is not a regular file, and this step does not replace symbolic links",
                     "pass the path of the file itself to --encryption-provider-config"));
         }
-        if (!context.availability()
+        if (!ControlPlaneAvailability.beforeStep(context)
                 .getServiceState(context.host(), ControlPlaneService.API_SERVER)
                 .mayBeServing()) {
             return Optional.of(context.createPlanningFailure(

@@ -1,4 +1,4 @@
-/** Step types that rotate the key with which the API servers encrypt objects in etcd. */
+/** Rotates the key with which the API servers encrypt objects in etcd. */
 @NullMarked
 package dev.runbook.etcd.operations.encryption;
 

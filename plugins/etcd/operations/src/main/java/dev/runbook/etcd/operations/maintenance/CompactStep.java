@@ -99,7 +99,7 @@ public final class CompactStep extends ControlPlaneStep<CompactStep.Parameters> 
         } else {
             skipReason = describeAutoCompaction(context.cluster());
         }
-        var plan = MemberOperationPlanner.planMaintenanceStep(
+        var plan = MaintenancePlanner.planMaintenanceStep(
                 context,
                 parameters.allow(),
                 serving -> skipReason.isPresent()

@@ -106,7 +106,7 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
 
     @Override
     public StepPlan plan(Parameters parameters, ControlPlaneContext context) {
-        return MemberOperationPlanner.planMaintenanceStep(context, parameters.allow(), serving -> {
+        return MaintenancePlanner.planMaintenanceStep(context, parameters.allow(), serving -> {
             try {
                 return plan(
                         parameters,

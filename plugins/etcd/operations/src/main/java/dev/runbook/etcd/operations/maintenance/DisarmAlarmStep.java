@@ -6,7 +6,6 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.action.MaintenanceAction;
-import dev.runbook.etcd.cluster.availability.MemberOperationPlanner;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
@@ -48,7 +47,7 @@ public final class DisarmAlarmStep extends ControlPlaneStep<DisarmAlarmStep.Para
         if (!first.equals(context.host())) {
             return StepPlan.PlannedActions.noOp("runs once, on " + first);
         }
-        return MemberOperationPlanner.planMaintenanceStep(
+        return MaintenancePlanner.planMaintenanceStep(
                 context,
                 parameters.allow(),
                 serving -> serving.planStepUsingEtcdctl(localEndpoint -> {

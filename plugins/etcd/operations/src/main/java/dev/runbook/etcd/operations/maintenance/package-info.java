@@ -1,4 +1,4 @@
-/** Step types that compact and defragment the etcd database and disarm alarms. */
+/** Compacts and defragments the etcd database, and disarms alarms. */
 @NullMarked
 package dev.runbook.etcd.operations.maintenance;
 

@@ -1,4 +1,4 @@
-/** Step types that add, promote and remove etcd members, and that transfer leadership. */
+/** Adds, promotes and removes etcd members, and transfers leadership. */
 @NullMarked
 package dev.runbook.etcd.operations.members;
 

@@ -8,6 +8,7 @@ import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.cluster.facts.EncryptionConfigFile;
 import dev.runbook.etcd.cluster.facts.gather.HostFactCollector;
+import dev.runbook.etcd.cluster.model.HostNameMatcher;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.prerequisites.FilePathFlags;
@@ -290,7 +291,7 @@ final class ControlPlaneConfigTemplate {
 
     /** Returns a manifest or kubelet file, rewritten for a host with the given name and address. */
     String adaptFileForHost(String path, String name, String address) {
-        var own = ControlPlaneObjectRewriter.buildHostPattern(addresses());
+        var own = HostNameMatcher.buildHostPattern(addresses());
         return getFileText(path)
                 .lines()
                 .filter(line -> !line.startsWith("providerID:"))

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.operations.newsite;
 
+import dev.runbook.etcd.cluster.model.HostNameMatcher;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.objects.MirrorPods;
 import dev.runbook.etcd.core.objects.RegistryKey;
@@ -8,7 +9,6 @@ import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.core.store.MvccKeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -86,12 +85,6 @@ public final class ControlPlaneObjectRewriter {
     /** Returns the server's host and port from a kubeconfig, or from an object that embeds a kubeconfig. */
     public static Optional<String> findServerAddress(String kubeconfig) {
         return SERVER.matcher(kubeconfig).results().map(found -> found.group(1)).findFirst();
-    }
-
-    /** Returns a pattern that matches any of the given addresses or host names as a complete token. */
-    public static Pattern buildHostPattern(Collection<String> hosts) {
-        var quoted = hosts.stream().map(Pattern::quote).collect(Collectors.joining("|"));
-        return Pattern.compile(hosts.isEmpty() ? "(?!)" : "(?<![\\w.-])(?:" + quoted + ")(?![\\w.-])");
     }
 
     public static List<NodeSummary> listNodes(KeyspaceView store) throws InvalidSnapshotException {
@@ -169,7 +162,8 @@ public final class ControlPlaneObjectRewriter {
                 var text = data.path(file).asString("");
                 if (file.equals("ClusterConfiguration")) {
                     // The pattern removes old addresses from kubeadm's certSANs, serverCertSANs and peerCertSANs lists.
-                    var obsolete = "(?m)^(controlPlaneEndpoint:.*| *- " + buildHostPattern(addresses) + ")$\n?";
+                    var obsolete = "(?m)^(controlPlaneEndpoint:.*| *- " + HostNameMatcher.buildHostPattern(addresses)
+                            + ")$\n?";
                     var kept = text.replaceAll(obsolete, "").stripTrailing();
                     data.put(file, kept + "\ncontrolPlaneEndpoint: \"" + endpoint + "\"\n");
                 } else if (findServerAddress(text)

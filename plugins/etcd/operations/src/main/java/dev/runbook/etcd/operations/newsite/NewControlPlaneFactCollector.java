@@ -16,7 +16,6 @@ import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
-import dev.runbook.etcd.cluster.facts.ClusterFactRequest.NewHostConfigRequest;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;

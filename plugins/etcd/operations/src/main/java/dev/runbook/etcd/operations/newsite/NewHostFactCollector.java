@@ -26,6 +26,7 @@ import dev.runbook.etcd.cluster.facts.gather.HostFactCollector;
 import dev.runbook.etcd.cluster.facts.gather.MemberEndpointResolver;
 import dev.runbook.etcd.cluster.facts.gather.PodFieldResolver;
 import dev.runbook.etcd.cluster.facts.gather.StartupFactCollector;
+import dev.runbook.etcd.cluster.model.HostNameMatcher;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.core.client.PemCertificates;
@@ -389,7 +390,7 @@ final class NewHostFactCollector {
     }
 
     private void warnAboutObsoleteHostNames(Set<String> obsoleteNames, String path, String text) {
-        var named = ControlPlaneObjectRewriter.buildHostPattern(obsoleteNames)
+        var named = HostNameMatcher.buildHostPattern(obsoleteNames)
                 .matcher(text)
                 .results()
                 .map(MatchResult::group)

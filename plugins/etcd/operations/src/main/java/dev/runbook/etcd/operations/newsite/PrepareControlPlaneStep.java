@@ -20,8 +20,8 @@ import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.etcd.backup.bundle.RestoredFileValidator;
+import dev.runbook.etcd.cluster.availability.ControlPlaneAvailability;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
-import dev.runbook.etcd.cluster.facts.ClusterFactRequest.NewHostConfigRequest;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneHost;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
@@ -125,7 +125,7 @@ public final class PrepareControlPlaneStep extends ControlPlaneStep<PrepareContr
         return context.site()
                 .host(context.host())
                 .map(created -> general.facts()
-                        .with(context.availability())
+                        .with(ControlPlaneAvailability.beforeStep(context))
                         .with(context.cluster().withHost(created.predicted())))
                 .orElse(general.facts());
     }

@@ -8,6 +8,7 @@ import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneHost;
+import dev.runbook.etcd.cluster.model.HostNameMatcher;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.prerequisites.PodPrerequisiteFinder;
@@ -63,7 +64,7 @@ record StaticPodCopyPlanner(
 
     private List<String> findReasonsPodCannotBeCopied(FileFacts manifest) throws NodeUnreachableException {
         var obstacles = new ArrayList<String>();
-        ControlPlaneObjectRewriter.buildHostPattern(obsoleteNames)
+        HostNameMatcher.buildHostPattern(obsoleteNames)
                 .matcher(manifest.text())
                 .results()
                 .map(MatchResult::group)

@@ -1,4 +1,4 @@
-/** Step types that build a control plane on new hosts from a backup. */
+/** Builds a control plane on new hosts, from a backup or from a healthy host. */
 @NullMarked
 package dev.runbook.etcd.operations.newsite;
 

@@ -10,8 +10,6 @@ import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.etcd.cluster.action.EtcdDataAction;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
-import dev.runbook.etcd.operations.EtcdRecoveryStrategy;
-import dev.runbook.etcd.operations.upgrade.PreviousEtcdVersion;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,23 +17,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Chooses the revert of a restore or an upgrade that loses the fewest writes. */
+/** Chooses the restore that reverts a run with the fewest lost writes. */
 public record EtcdRevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadRequest given, PlanListener listener) {
-    Optional<RevertPlan.Method> plan() throws UsageException {
-        var version = PreviousEtcdVersion.of(earlier.plan().steps()).map(this::planVersionChange);
-        return version.isPresent() ? version : planRestore();
-    }
 
-    private RevertPlan.Method planVersionChange(PreviousEtcdVersion previous) {
-        var inputs = previous.buildInputs(earlier.runId());
-        Optional<String> restoreCommand = Optional.empty();
-        if (Files.exists(EtcdRecoveryStrategy.resolveSafetySnapshot(earlier))) {
-            restoreCommand = Optional.of(formatRestoreCommand(inputs));
-        }
-        return new EtcdRevertMethod.VersionChange(previous.version(), previous.selectRunbook(), inputs, restoreCommand);
-    }
-
-    private Optional<RevertPlan.Method> planRestore() throws UsageException {
+    /** Returns the method, or empty after errors in the inputs or the inventory were reported to the listener. */
+    public Optional<RevertPlan.Method> plan() throws UsageException {
         var run = earlier.runId();
         if (engine.store().areArtifactsRemoved(run)) {
             throw new UsageException(
@@ -55,7 +41,7 @@ public record EtcdRevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadR
             inputs.addAll(List.of("retained_by=" + run, "version=VERSION"));
             throw new UsageException("run " + run
                     + " changed the etcd version. To revert the run, specify the previous version in this command: "
-                    + formatRestoreCommand(inputs));
+                    + formatRestoreCommand(earlier, inputs));
         }
         var prepared = RestoreReversal.prepare(engine.catalog(), engine.store(), earlier, given, inputs, listener);
         if (prepared.isEmpty()) {
@@ -85,7 +71,7 @@ public record EtcdRevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadR
                     + " cannot be reverted, because it took no safety snapshot. Restore a backup from before"
                     + " the run instead.");
         }
-        var before = EtcdRecoveryStrategy.resolveSafetySnapshot(earlier);
+        var before = RestoreReversal.resolveSafetySnapshot(earlier);
         if (!Files.exists(before)) {
             throw new UsageException("the snapshot that was taken at the start of run " + earlier.runId()
                     + " is not on this machine; copy "
@@ -97,9 +83,10 @@ public record EtcdRevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadR
         return before;
     }
 
-    private String formatRestoreCommand(List<String> inputs) {
+    /** Returns the command that restores the safety snapshot of a run together with the previous etcd version. */
+    public static String formatRestoreCommand(PreviousRun earlier, List<String> inputs) {
         return SuggestedCommand.apply("restore-before-upgrade")
-                .withInputs("snapshot=" + EtcdRecoveryStrategy.resolveSafetySnapshot(earlier))
+                .withInputs("snapshot=" + RestoreReversal.resolveSafetySnapshot(earlier))
                 .withInputs(inputs)
                 .toString();
     }

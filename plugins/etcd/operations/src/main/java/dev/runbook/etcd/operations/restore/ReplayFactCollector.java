@@ -10,7 +10,6 @@ import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
-import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
@@ -57,12 +56,9 @@ public final class ReplayFactCollector {
     }
 
     public static ReplayFacts collect(
-            Collection<ClusterFactRequest.ReplayRequest> requests,
-            NodeSet fleet,
-            ClusterFacts cluster,
-            ControllerFileAccess files)
+            Collection<ReplayRequest> requests, NodeSet fleet, ClusterFacts cluster, ControllerFileAccess files)
             throws UnfulfilledRequestException {
-        var replays = new HashMap<ClusterFactRequest.ReplayRequest, ReplayFacts.Replay>();
+        var replays = new HashMap<ReplayRequest, ReplayFacts.Replay>();
         for (var request : requests) {
             try {
                 replays.put(request, new ReplayFactCollector(fleet, cluster, files).resolve(request));
@@ -78,7 +74,7 @@ public final class ReplayFactCollector {
         return new ReplayFacts(replays);
     }
 
-    private ReplayFacts.Replay resolve(ClusterFactRequest.ReplayRequest request)
+    private ReplayFacts.Replay resolve(ReplayRequest request)
             throws UnreachablePointException, IOException, InvalidSnapshotException {
         if (fleet.isSimulated()) {
             throw new UnreachablePointException(
@@ -109,7 +105,7 @@ public final class ReplayFactCollector {
     }
 
     /** Returns the snapshots that may precede the target, newest first. If none does, the oldest gives the error. */
-    private List<Path> listSnapshots(ClusterFactRequest.ReplayRequest request) throws IOException {
+    private List<Path> listSnapshots(ReplayRequest request) throws IOException {
         var backups = BackupResolver.of(files.remote());
         if (!backups.isStore(request.snapshot())) {
             return List.of(request.snapshot());

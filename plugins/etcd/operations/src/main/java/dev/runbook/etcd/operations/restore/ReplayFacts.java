@@ -2,13 +2,12 @@ package dev.runbook.etcd.operations.restore;
 
 import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.model.Problem;
-import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
 /** The replays that the steps of a plan have requested. */
-public record ReplayFacts(Map<ClusterFactRequest.ReplayRequest, Replay> replays) implements PluginFacts {
+public record ReplayFacts(Map<ReplayRequest, Replay> replays) implements PluginFacts {
     /** The code of the problem that the prediction of a replay disagrees with etcd. */
     public static final String DIFFERS_CODE = "replay-differs";
 

@@ -21,7 +21,6 @@ import dev.runbook.etcd.cluster.action.VerifyReplayAction;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.checks.RestorePreflightErrors;
-import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
@@ -75,8 +74,8 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
             TemporaryMemberResources.checkDirectory(workDir);
         }
 
-        private Optional<ClusterFactRequest.ReplayRequest> toRequest() {
-            return RecoveryTarget.parse(point).map(target -> new ClusterFactRequest.ReplayRequest(snapshot, target));
+        private Optional<ReplayRequest> toRequest() {
+            return RecoveryTarget.parse(point).map(target -> new ReplayRequest(snapshot, target));
         }
     }
 

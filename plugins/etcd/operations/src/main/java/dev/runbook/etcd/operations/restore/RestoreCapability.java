@@ -1,7 +1,13 @@
 package dev.runbook.etcd.operations.restore;
 
+import dev.runbook.api.facts.Facts;
 import dev.runbook.api.step.StepType;
+import dev.runbook.engine.runtime.facts.FactProvider.FactSources;
+import dev.runbook.engine.runtime.facts.FactProvider.HostFactRequest;
+import dev.runbook.engine.runtime.facts.FactProvider.UnfulfilledRequestException;
 import dev.runbook.etcd.cluster.Capability;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /** Restores a snapshot, and creates one from a member's data or log. */
@@ -14,5 +20,21 @@ public final class RestoreCapability implements Capability {
                 new RestoreDrillStep(),
                 new RecoverMemberDataStep(),
                 new ReplayStep());
+    }
+
+    @Override
+    public Facts gatherRequested(Facts gathered, List<HostFactRequest> requests, FactSources sources)
+            throws UnfulfilledRequestException {
+        var replays = new LinkedHashSet<ReplayRequest>();
+        for (var each : requests) {
+            if (each.request() instanceof ReplayRequest replay) {
+                replays.add(replay);
+            }
+        }
+        if (replays.isEmpty()) {
+            return gathered;
+        }
+        return gathered.with(
+                ReplayFactCollector.collect(replays, sources.fleet(), ClusterFacts.from(gathered), sources.files()));
     }
 }

@@ -19,7 +19,7 @@ public final class RestoreDrillTimer {
     private final Map<String, ActiveDrill> byHost = new HashMap<>();
 
     /** Records a finished action. Returns a timing summary if the action completes a verified test restore. */
-    Optional<String> accept(RunEvent.ActionEnded ended, Action action) {
+    public Optional<String> accept(RunEvent.ActionEnded ended, Action action) {
         var host = ended.host();
         if (action instanceof TemporaryClusterAction.CreateTemporaryDirectory made) {
             byHost.put(host, new ActiveDrill(ended.at(), ended.at(), made.newestObjectTime()));

@@ -18,7 +18,6 @@ import dev.runbook.engine.runtime.execute.PlanJournalConverter;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.etcd.cluster.action.EtcdDataAction;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
-import dev.runbook.etcd.operations.EtcdRecoveryStrategy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -188,11 +187,11 @@ public final class RestoreReversal {
     }
 
     /** Explains how to get the data back without the original runbook. */
-    static String describeAlternative(PreviousRun earlier, RunbookLoadRequest given) {
+    public static String describeAlternative(PreviousRun earlier, RunbookLoadRequest given) {
         var history = earlier.createCommandSuggester();
 
         var commands = new ArrayList<String>();
-        var snapshot = EtcdRecoveryStrategy.resolveSafetySnapshot(earlier);
+        var snapshot = resolveSafetySnapshot(earlier);
         if (!ReplacedDataFinder.findReplacedData(earlier.plan()).isEmpty()) {
             snapshot = Path.of("before-" + earlier.runId() + ".db");
             commands.add(addTarget(SuggestedCommand.of("apply", "salvage"), given)
@@ -212,5 +211,10 @@ public final class RestoreReversal {
         return command.withInventories(
                         given.inventories().stream().map(Path::toString).toList())
                 .withUnreachable(given.unreachable().stream().toList());
+    }
+
+    /** Returns the path of the snapshot that a run took before its changes. The file may not exist. */
+    public static Path resolveSafetySnapshot(PreviousRun run) {
+        return Path.of(run.startEvent().call().artifacts()).resolve("snapshot.db");
     }
 }

@@ -1,4 +1,4 @@
-/** Step types that restore a snapshot, switch to the restored data, and salvage a database after quorum is lost. */
+/** Restores a snapshot, tests a restore, salvages a database, replays a log to a point in time, and reverts a restore. */
 @NullMarked
 package dev.runbook.etcd.operations.restore;
 

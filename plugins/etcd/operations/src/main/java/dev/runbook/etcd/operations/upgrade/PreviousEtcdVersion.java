@@ -2,11 +2,18 @@ package dev.runbook.etcd.operations.upgrade;
 
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.controller.PreviousRun;
+import dev.runbook.engine.controller.RevertPlan;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
+import dev.runbook.etcd.operations.restore.EtcdRevertMethod;
+import dev.runbook.etcd.operations.restore.EtcdRevertPlanner;
+import dev.runbook.etcd.operations.restore.RestoreReversal;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,7 +25,7 @@ import java.util.stream.Stream;
  * @param image the container image, if the members run as static pods
  * @param upgraded whether the run installed a later version
  */
-public record PreviousEtcdVersion(String version, Optional<String> image, boolean upgraded) {
+record PreviousEtcdVersion(String version, Optional<String> image, boolean upgraded) {
     /**
      * Returns the etcd version from before a run. Returns empty if the run did not change the version, or if the
      * members had different versions.
@@ -63,12 +70,28 @@ public record PreviousEtcdVersion(String version, Optional<String> image, boolea
                 .toList();
     }
 
+    RevertPlan.Method planRevert(PreviousRun run) {
+        var inputs = buildInputs(run.runId());
+        Optional<String> restoreCommand = Optional.empty();
+        if (Files.exists(RestoreReversal.resolveSafetySnapshot(run))) {
+            restoreCommand = Optional.of(EtcdRevertPlanner.formatRestoreCommand(run, inputs));
+        }
+        return new EtcdRevertMethod.VersionChange(version, selectRunbook(), inputs, restoreCommand);
+    }
+
+    String describeRevert(PreviousRun run) {
+        return "To return to etcd " + version + " when all members are up, run:\n  "
+                + SuggestedCommand.apply(selectRunbook())
+                        .withInputs(buildInputs(run.runId()))
+                        .inBackticks();
+    }
+
     /** Returns the name of the shipped runbook that takes the cluster to the previous etcd version. */
-    String selectRunbook() {
+    private String selectRunbook() {
         return upgraded ? "downgrade-etcd" : "upgrade-etcd";
     }
 
-    List<String> buildInputs(String run) {
+    private List<String> buildInputs(String run) {
         return List.of("version=" + version, image.map(name -> "image=" + name).orElse("retained_by=" + run));
     }
 }

@@ -127,7 +127,7 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
     public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
         var requests = new ArrayList<FactRequest>();
         findOldBinariesDirectory(parameters, host)
-                .map(ClusterFactRequest.DirectoryListingRequest::new)
+                .map(DirectoryListingRequest::new)
                 .ifPresent(requests::add);
         findWalCompatibilityCheck(parameters, host)
                 .ifPresent(readiness ->

@@ -17,7 +17,6 @@ import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.backup.bundle.RestoredFileValidator;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
-import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.DirectoryFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
@@ -116,10 +115,10 @@ public final class StageManifestsStep extends ControlPlaneStep<StageManifestsSte
     public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
         var requests = new ArrayList<FactRequest>();
         findManifestBackupDirectory(parameters, host)
-                .map(ClusterFactRequest.DirectoryListingRequest::new)
+                .map(DirectoryListingRequest::new)
                 .ifPresent(requests::add);
         if (!parameters.from().equals(CURRENT)) {
-            requests.add(new ClusterFactRequest.KubeletVersionsRequest());
+            requests.add(new KubeletVersionsRequest());
         }
         return requests;
     }

@@ -2,8 +2,6 @@ package dev.runbook.etcd.operations.upgrade;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.action.Probe;
-import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.transport.Node;
@@ -17,13 +15,13 @@ import dev.runbook.etcd.core.objects.StoredObject;
 import dev.runbook.etcd.core.objects.UnstructuredObject;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Gathers the kubelet versions and probe results that are needed to change the etcd or Kubernetes version. */
+/** Gathers the kubelet versions that are needed to change the Kubernetes version. */
 public final class VersionFactCollector {
     private static final Duration DEADLINE = Duration.ofMinutes(2);
     private static final HostQuery KUBELET = new HostQuery.BinaryLookupQuery("kubelet", List.of("--version"));
@@ -35,34 +33,27 @@ public final class VersionFactCollector {
     private VersionFactCollector() {}
 
     /**
-     * Adds probe results and any requested kubelet versions to the cluster facts. Reports unreachable hosts as errors.
+     * Adds the kubelet versions to the cluster facts. Reports unreachable hosts as errors.
      */
-    public static ClusterFacts addVersionFacts(
-            ClusterFacts facts, NodeSet fleet, Map<String, List<Probe>> probes, boolean withKubelets) {
-        var nodes = withKubelets ? readKubeletVersionsFromEtcd(facts, fleet) : Optional.<Map<String, String>>empty();
+    public static ClusterFacts addVersionFacts(ClusterFacts facts, NodeSet fleet) {
+        var nodes = readKubeletVersionsFromEtcd(facts, fleet);
         var kubelets = new TreeMap<>(nodes.orElse(Map.of()));
-        var failed = new ArrayList<VersionFacts.FailedProbe>();
+        var failed = facts.forSteps().versions().failedProbes();
         var result = facts;
         for (var host : facts.hosts().values()) {
             var node = fleet.node(host.host());
             try {
-                for (var probe : probes.getOrDefault(host.host(), List.of())) {
-                    if (node.evaluateProbe(probe, DEADLINE)
-                            instanceof ProbeResult.ProbeFailure(var found, var _, var _)) {
-                        failed.add(new VersionFacts.FailedProbe(host.host(), probe, found));
-                    }
-                }
-                if (withKubelets
-                        && node.query(List.of(KUBELET), DEADLINE).getFirst() instanceof HostQueryResult.ToolInfo tool) {
+                if (node.query(List.of(KUBELET), DEADLINE).getFirst() instanceof HostQueryResult.ToolInfo tool) {
                     var hostname = host.identity().hostname();
                     kubelets.put(
                             kubelets.containsKey(hostname) ? hostname : host.host(),
                             tool.version().strip().replaceFirst("^Kubernetes ", ""));
                 }
             } catch (NodeUnreachableException e) {
-                var problems = new ArrayList<>(host.problems());
+                // A probe may already have reported the same problem.
+                var problems = new LinkedHashSet<>(host.problems());
                 problems.add(Problem.onHost(host.host(), "unreadable", String.valueOf(e.getMessage()), "try again"));
-                result = result.withHost(host.withProblems(problems));
+                result = result.withHost(host.withProblems(List.copyOf(problems)));
             }
         }
         return result.withOnDemandFacts(

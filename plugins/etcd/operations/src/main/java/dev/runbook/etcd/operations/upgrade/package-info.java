@@ -1,4 +1,4 @@
-/** Step types that change the version of etcd, or return to the manifests from before a Kubernetes upgrade. */
+/** Changes the version of etcd and reverts that change, or returns to the manifests from before a Kubernetes upgrade. */
 @NullMarked
 package dev.runbook.etcd.operations.upgrade;
 

@@ -33,7 +33,7 @@ class VersionsTest {
         SimulatedCluster.of(fleet)
                 .putKey("/registry/minions/worker1", "{\"status\":{\"nodeInfo\":{\"kubeletVersion\":\"v1.34.1\"}}}");
 
-        var versions = VersionFactCollector.addVersionFacts(facts, new NodeSet(fleet.asNodes()), Map.of(), true)
+        var versions = VersionFactCollector.addVersionFacts(facts, new NodeSet(fleet.asNodes()))
                 .forSteps()
                 .versions();
 

@@ -68,7 +68,7 @@ public record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
     }
 
     /** Returns the WAL directories of all copies, newest first. Each is mapped to its run, or else to its data directory. */
-    SequencedMap<String, String> findWalDirectories() throws NodeUnreachableException {
+    public SequencedMap<String, String> findWalDirectories() throws NodeUnreachableException {
         var directories = new LinkedHashMap<String, String>();
         for (var candidate : listNewestFirst()) {
             directories.put(

@@ -32,7 +32,8 @@ import java.util.stream.Stream;
 public final class HostFactCollector {
     private static final String KUBELET_CONFIG = "/var/lib/kubelet/config.yaml";
     private static final Pattern STATIC_POD_PATH = Pattern.compile("(?m)^staticPodPath:\\s*[\"']?([^\"'\\s#]+)");
-    public static final List<String> PODS = List.of("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler");
+    public static final List<String> PODS =
+            List.of("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler");
     private static final List<String> UNITS = List.of(
             "etcd.service",
             "kubelet.service",

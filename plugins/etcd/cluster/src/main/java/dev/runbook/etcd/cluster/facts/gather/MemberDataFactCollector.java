@@ -29,7 +29,7 @@ public final class MemberDataFactCollector {
     private static final int BLOCKS_PER_QUERY = 1024;
 
     /** Matches a WAL segment name: the sequence number and first index (etcd: server/storage/wal/util.go). */
-    static final Pattern SEGMENT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.wal");
+    public static final Pattern SEGMENT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.wal");
 
     private static final Pattern SNAPSHOT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.snap");
 
@@ -171,7 +171,7 @@ public final class MemberDataFactCollector {
         return names.stream().filter(pattern.asMatchPredicate()).toList();
     }
 
-    static long parseIndex(Pattern pattern, String name) {
+    public static long parseIndex(Pattern pattern, String name) {
         var matcher = pattern.matcher(name);
         return matcher.matches() ? Long.parseUnsignedLong(matcher.group(1), 16) : 0;
     }

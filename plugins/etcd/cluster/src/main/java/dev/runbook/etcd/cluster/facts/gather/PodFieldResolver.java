@@ -32,8 +32,8 @@ public final class PodFieldResolver {
     private PodFieldResolver() {}
 
     /** Determines the Kubernetes node's name and address from the running static pods and the kubelet's flags. */
-    public static DownwardApiFields resolveNodeNameAndAddress(CachingHostQueryClient host, Map<String, SystemdUnitFacts> units)
-            throws NodeUnreachableException {
+    public static DownwardApiFields resolveNodeNameAndAddress(
+            CachingHostQueryClient host, Map<String, SystemdUnitFacts> units) throws NodeUnreachableException {
         var flags = readKubeletFlags(host, Optional.ofNullable(units.get(KUBELET)));
         var name = findNodeNameInPods(host).or(() -> findLastFlagValue(NAME, flags));
         if (name.isEmpty() && units.containsKey(KUBELET)) {
