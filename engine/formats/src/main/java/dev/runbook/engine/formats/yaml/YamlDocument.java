@@ -7,6 +7,7 @@ import dev.runbook.engine.formats.yaml.YamlValue.ScalarStyle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -23,6 +24,8 @@ import org.snakeyaml.engine.v2.exceptions.ReaderException;
 public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
     /** The maximum size of a YAML document. It allows an inventory of 10,000 hosts but prevents memory exhaustion. */
     static final int MAXIMUM_CHARACTERS = 4 * 1024 * 1024;
+
+    private static final Pattern LEADING_TABS = Pattern.compile("(?<=\n)\t+");
 
     public YamlDocument {
         problems = List.copyOf(problems);
@@ -53,7 +56,9 @@ public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
                 .build();
         var problems = new ArrayList<Problem>();
         try {
-            var events = new Parse(settings).parseString(withoutBom).iterator();
+            var events = new Parse(settings)
+                    .parseString(replaceJsonIndentation(withoutBom))
+                    .iterator();
             var root = new YamlTreeBuilder(source, dialect, problems::add).buildDocument(events);
             return new YamlDocument(root, problems);
         } catch (MarkedYamlEngineException syntax) {
@@ -64,6 +69,15 @@ public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
             problems.add(SyntaxErrorTranslator.translateInvalidCharacter(withoutBom, character, source));
         }
         return new YamlDocument(Optional.empty(), problems);
+    }
+
+    /** Replaces the tabs with which tools such as sops indent a JSON object. Every character keeps its position. */
+    private static String replaceJsonIndentation(String text) {
+        return text.startsWith("{")
+                ? LEADING_TABS
+                        .matcher(text)
+                        .replaceAll(tabs -> " ".repeat(tabs.group().length()))
+                : text;
     }
 
     /** Creates a YAML string scalar for text that does not come from a file, such as a command-line argument. */
