@@ -39,7 +39,6 @@ import dev.runbook.cli.terminal.ProgramVersion;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.TerminalLossGuard;
 import dev.runbook.cli.usage.CommandHelp;
-import dev.runbook.cli.usage.CommandLineCorrector;
 import dev.runbook.cli.usage.CommandOverview;
 import dev.runbook.cli.usage.HostOperand;
 import dev.runbook.cli.usage.UsageErrorFormatter;
@@ -292,15 +291,10 @@ public final class Main implements Runnable {
 
     private static int handleUsageError(CommandLine.ParameterException exception, String[] args) {
         var err = exception.getCommandLine().getErr();
-        // A corrected command already has the options that the user typed.
-        installInvocationWithPluginsOnly();
-        var correction = new CommandLineCorrector(buildCommandLine().getCommandSpec()).suggestCorrection(List.of(args));
-        var reason = correction.orElseGet(() -> UsageErrorFormatter.describeParseError(exception));
+        var reason = UsageErrorFormatter.describeParseError(exception);
         emitRejectionEvent(args, reason.replaceAll("\n(?=hint)", "; ").replaceAll("\n *", " "), ExitCode.BAD_INPUT);
         err.println(formatError(reason));
-        if (correction.isEmpty()) {
-            err.println("Run `" + exception.getCommandLine().getCommandSpec().qualifiedName() + " --help` for usage.");
-        }
+        err.println("Run `" + exception.getCommandLine().getCommandSpec().qualifiedName() + " --help` for usage.");
         return ExitCode.BAD_INPUT.number();
     }
 

@@ -29,7 +29,7 @@ public final class HostOperand {
             command = Objects.requireNonNull(command.subcommands().get(words.get(first)))
                     .getCommandSpec();
         }
-        var typed = TypedArguments.parse(words.subList(first, words.size()), command, _ -> false);
+        var typed = TypedArguments.parse(words.subList(first, words.size()), command);
         if (command.findOption("--inventory") == null || typed.hasOption("--inventory")) {
             return arguments;
         }

@@ -3,6 +3,7 @@ package dev.runbook.cli.usage;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -13,6 +14,10 @@ public final class UsageErrorFormatter {
 
     /** Returns the reason in one line. Unlike picocli's message, it does not repeat values that may be secret. */
     public static String describeParseError(ParameterException exception) {
+        if (exception instanceof MissingParameterException) {
+            // picocli quotes the option that follows, together with an attached value.
+            return String.valueOf(exception.getMessage()).replaceFirst("(?s) but found '.*", "");
+        }
         if (!(exception instanceof UnmatchedArgumentException unmatched)
                 || unmatched.getUnmatched().isEmpty()) {
             return String.valueOf(exception.getMessage());
@@ -31,7 +36,7 @@ public final class UsageErrorFormatter {
                 : "unexpected argument " + shown;
     }
 
-    static List<String> listVisibleCommands(CommandSpec parent) {
+    private static List<String> listVisibleCommands(CommandSpec parent) {
         return parent.subcommands().values().stream()
                 .filter(command -> !command.getCommandSpec().usageMessage().hidden())
                 .map(command -> command.getCommandName())
