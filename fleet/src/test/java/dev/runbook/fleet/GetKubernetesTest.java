@@ -26,8 +26,20 @@ import org.junit.jupiter.api.io.TempDir;
 class GetKubernetesTest {
     private static final List<String> BINARIES =
             List.of("kubeadm", "kubelet", "kubectl", "kube-apiserver", "kube-controller-manager", "kube-scheduler");
-    private static final List<String> TOOLS =
-            List.of("chmod", "curl", "cut", "flock", "grep", "head", "mkdir", "mv", "rm", "sha256sum", "tail", "uname");
+    private static final List<String> TOOLS = List.of(
+            "chmod",
+            "curl",
+            "cut",
+            "dirname",
+            "flock",
+            "grep",
+            "head",
+            "mkdir",
+            "mv",
+            "rm",
+            "sha256sum",
+            "tail",
+            "uname");
 
     private final Map<String, String> files = new ConcurrentHashMap<>();
 
