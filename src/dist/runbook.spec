@@ -13,6 +13,7 @@ License: Apache-2.0
 AutoReqProv: no
 Requires: glibc >= 2.17, zlib
 Suggests: openssh-clients
+Suggests: sops
 
 %description
 Backs up, restores and maintains etcd, and rolls back all hosts if a step fails.

@@ -61,7 +61,6 @@ class HintsTest {
             "-j",
             "--prefix",
             "--scope",
-            "--add-age",
             "--controllers",
             "--etcd-prefix",
             "--root-dir",

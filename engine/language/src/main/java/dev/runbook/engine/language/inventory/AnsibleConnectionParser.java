@@ -12,9 +12,9 @@ import dev.runbook.engine.formats.ssh.SshArguments.JumpHost;
 import dev.runbook.engine.formats.ssh.SshDestination;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
-import dev.runbook.engine.language.inventory.sops.AgeInventoryDecryptor;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
+import dev.runbook.engine.language.inventory.sops.SopsDecryptor;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -432,8 +432,8 @@ record AnsibleConnectionParser(InvocationEnvironment environment, SudoPasswordAv
          */
         private static String buildHintForEncryptedOrTemplatedValue(String name, Scalar scalar) {
             if (InventoryLoader.isPassword(name)) {
-                return (AgeInventoryDecryptor.isEncryptedValue(scalar)
-                                ? "set SOPS_AGE_KEY_FILE to an age identity file that can decrypt the data"
+                return (SopsDecryptor.isEncryptedValue(scalar)
+                                ? "check that sops is installed and can decrypt the file"
                                 : "pass the Ansible Vault password with --vault-password-file FILE or --ask-vault-pass")
                         + ". Alternatively, put `all: {hosts: {HOST: {" + name
                         + ": ...}}}` for each host in a file that only you can read, and pass that file with -i";

@@ -11,6 +11,7 @@ import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.engine.language.inventory.sops.AgeInventoryDecryptor;
 import dev.runbook.engine.language.inventory.source.TextFile;
 import dev.runbook.engine.language.inventory.vault.AnsibleVaultDecryptor;
+import dev.runbook.engine.language.inventory.sops.SopsDecryptor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ final class AnsibleVarsFileLoader {
     private final Path displayDirectory;
     private final InventoryDecryptor opaque;
     private final AgeInventoryDecryptor age;
+    private final SopsDecryptor sops;
     private final Consumer<Problem> problems;
     private final Map<String, Map<String, YamlValue>> cache = new HashMap<>();
 
@@ -50,9 +52,11 @@ final class AnsibleVarsFileLoader {
             Path displayDirectory,
             InventoryDecryptor opaque,
             AgeInventoryDecryptor age,
+            SopsDecryptor sops,
             Consumer<Problem> problems) {
         this.opaque = opaque;
         this.age = age;
+        this.sops = sops;
         this.directory = directory;
         this.displayDirectory = displayDirectory;
         this.problems = problems;
@@ -138,7 +142,7 @@ final class AnsibleVarsFileLoader {
             case TextFile.FileContents(var name, var content) -> {
                 var document = YamlDocument.parse(name, content, YamlDialect.INVENTORY);
                 document.problems().forEach(problems);
-                document.root().ifPresent(root -> addVariablesFromDocument(age.read(root), vars));
+                document.root().ifPresent(root -> addVariablesFromDocument(sops.read(root, content), vars));
             }
         }
     }

@@ -3,7 +3,6 @@ package dev.runbook.engine.language.inventory;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SensitiveString;
-import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
@@ -12,15 +11,14 @@ import dev.runbook.engine.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.YamlScalars;
-import dev.runbook.engine.language.inventory.sops.AgeInventoryDecryptor;
 import dev.runbook.engine.language.inventory.vault.AnsibleVaultDecryptor;
 import dev.runbook.engine.language.inventory.vault.AnsibleVaultPasswordProvider;
+import dev.runbook.engine.language.inventory.sops.SopsDecryptor;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,7 +27,7 @@ import java.util.function.Consumer;
 final class InventoryDecryptor {
     private static final String ENCRYPTED_FILE_TAG = "!encrypted-file";
 
-    private final AgeInventoryDecryptor age;
+    private final SopsDecryptor sops;
     private final AnsibleVaultPasswordProvider vault;
     private final Optional<Path> configuredPasswordFile;
     private final Consumer<Problem> problems;
@@ -40,11 +38,11 @@ final class InventoryDecryptor {
     private final IdentityHashMap<Scalar, Scalar> hidden = new IdentityHashMap<>();
 
     InventoryDecryptor(
-            AgeInventoryDecryptor age,
+            SopsDecryptor sops,
             AnsibleVaultPasswordProvider vault,
             Optional<Path> configuredPasswordFile,
             Consumer<Problem> problems) {
-        this.age = age;
+        this.sops = sops;
         this.vault = vault;
         this.configuredPasswordFile = configuredPasswordFile;
         this.problems = problems;
@@ -54,7 +52,7 @@ final class InventoryDecryptor {
         return value.tag()
                         .filter(Set.of(ENCRYPTED_FILE_TAG, "!vault")::contains)
                         .isPresent()
-                || AgeInventoryDecryptor.isEncryptedValue(value);
+                || SopsDecryptor.isEncryptedValue(value);
     }
 
     /** Returns the plain value of an encrypted scalar, or empty if no password or key can decrypt it. */
@@ -63,19 +61,25 @@ final class InventoryDecryptor {
         if (plain != null) {
             return Optional.of(toPlainValue(plain, value));
         }
-        if (AgeInventoryDecryptor.isEncryptedValue(value)) {
-            return age.decryptValue(value).map(text -> restoreSopsType(text, value));
+        if (SopsDecryptor.isEncryptedValue(value)) {
+            return decryptSopsValue(value);
         }
         return Optional.of(value.text())
                 .filter(AnsibleVaultDecryptor::isEncrypted)
                 .flatMap(text -> decrypt(text, "a !vault value at " + value.position()));
     }
 
-    private static Object restoreSopsType(String text, Scalar encrypted) {
-        return encrypted.text().matches(".*,type:(int|float|bool)]")
-                ? Objects.requireNonNullElse(
-                        YamlDocument.createPlainScalar("", text).toJavaValue(), text)
-                : text;
+    /** Throws the cause of a failure, because a value may first be needed after the problems have been printed. */
+    private Optional<Object> decryptSopsValue(Scalar value) {
+        var plain = sops.decryptValue(value);
+        var failure = sops.findFailure(value);
+        if (plain.isEmpty() && failure.isPresent()) {
+            throw new JinjaException(
+                    JinjaException.Kind.UNREADABLE,
+                    "cannot decrypt the value at " + value.position() + ": "
+                            + failure.get().summary());
+        }
+        return plain;
     }
 
     private static Object toPlainValue(Scalar plain, Scalar placeholder) {
@@ -92,7 +96,7 @@ final class InventoryDecryptor {
 
     /** Explains why a connection variable has no value, without details that could reveal a password. */
     static String explainUnreadableVariable(String name, Scalar value) {
-        if (AgeInventoryDecryptor.isEncryptedValue(value)) {
+        if (SopsDecryptor.isEncryptedValue(value)) {
             return name + " is encrypted with SOPS and could not be decrypted";
         }
         return name + " is " + value.describe() + " that could not be "

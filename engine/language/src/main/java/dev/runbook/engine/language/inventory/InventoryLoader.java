@@ -13,6 +13,7 @@ import dev.runbook.engine.language.inventory.sops.AgeInventoryDecryptor;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
 import dev.runbook.engine.language.inventory.source.TextFile;
+import dev.runbook.engine.language.inventory.sops.SopsDecryptor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +86,7 @@ public final class InventoryLoader {
     private final Map<String, YamlValue> overrides;
     private final Consumer<Problem> problems;
     private final AgeInventoryDecryptor age;
+    private final SopsDecryptor sops;
 
     /** Creates an inventory loader. The override variables apply to all hosts and have the highest precedence. */
     public InventoryLoader(
@@ -97,6 +99,7 @@ public final class InventoryLoader {
         this.overrides = overrides;
         this.problems = problems;
         this.age = new AgeInventoryDecryptor(environment.identities(), problems);
+        this.sops = new SopsDecryptor(environment.ansible(), environment.identities(), problems);
     }
 
     /** Returns whether the variable holds a connection password, which is hidden from expressions and reports. */
@@ -116,7 +119,7 @@ public final class InventoryLoader {
     public Inventory load(List<Path> paths) {
         var draft = new UnresolvedInventory(InventoryExportHint.buildHint(paths, environment.workingDirectory()));
         var settings = new AnsibleSettings(environment, problems);
-        var opaque = new InventoryDecryptor(age, environment.vault(), settings.findVaultPasswordFile(), problems);
+        var opaque = new InventoryDecryptor(sops, environment.vault(), settings.findVaultPasswordFile(), problems);
         List<AnsibleVarsFileLoader> varsFiles = new ArrayList<>();
         List<Path> directories = new ArrayList<>();
         for (var path : paths) {
@@ -128,7 +131,7 @@ public final class InventoryLoader {
             var absolute = environment.workingDirectory().resolve(path).normalize();
             if (isVariablesDirectory(absolute)) {
                 varsFiles.add(new AnsibleVarsFileLoader(
-                        absolute.resolveSibling(""), path.resolveSibling(""), opaque, age, problems));
+                        absolute.resolveSibling(""), path.resolveSibling(""), opaque, age, sops, problems));
                 continue;
             }
             if (Files.isDirectory(absolute)) {
@@ -136,7 +139,7 @@ public final class InventoryLoader {
                     read(file, path.resolve(absolute.relativize(file)).toString(), draft, true);
                 }
                 directories.add(absolute);
-                varsFiles.add(new AnsibleVarsFileLoader(absolute, path, opaque, age, problems));
+                varsFiles.add(new AnsibleVarsFileLoader(absolute, path, opaque, age, sops, problems));
                 continue;
             }
             read(absolute, path.toString(), draft, false);
@@ -144,7 +147,7 @@ public final class InventoryLoader {
             if (parent != null) {
                 var displayPath = path.getParent();
                 varsFiles.add(new AnsibleVarsFileLoader(
-                        parent, displayPath == null ? Path.of("") : displayPath, opaque, age, problems));
+                        parent, displayPath == null ? Path.of("") : displayPath, opaque, age, sops, problems));
                 directories.add(parent);
             }
         }
@@ -206,7 +209,7 @@ public final class InventoryLoader {
             return;
         }
         document.problems().forEach(problems);
-        document.root().ifPresent(value -> new YamlInventoryParser(draft, problems).read(age.read(value)));
+        document.root().ifPresent(value -> new YamlInventoryParser(draft, problems).read(sops.read(value, content)));
     }
 
     /** Describes a YAML document that a plugin recognizes as a file of its software. */

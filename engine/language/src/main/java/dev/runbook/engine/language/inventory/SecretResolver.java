@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  */
 public record SecretResolver(Inventory inventory, Secrets inputs) {
     public static final String DECRYPTION_HINT =
-            "pass the vault password with --vault-password-file FILE or --ask-vault-pass. For SOPS, set"
-                    + " SOPS_AGE_KEY_FILE";
+            "pass the vault password with --vault-password-file FILE or --ask-vault-pass. For SOPS, check that"
+                    + " sops is installed and can decrypt the file. For age, set SOPS_AGE_KEY_FILE";
 
     private static final Pattern STRING_OR_INPUT =
             Pattern.compile("'(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|[.|] ?\\w+|(\\w++)(?!=)");

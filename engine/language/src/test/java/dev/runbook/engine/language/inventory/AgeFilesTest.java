@@ -12,6 +12,7 @@ import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.engine.language.inventory.sops.AgeIdentities;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
+import dev.runbook.formats.text.Secrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,7 +47,9 @@ class AgeFilesTest {
     }
 
     private Inventory load(AgeIdentities identities) {
-        var here = new InvocationEnvironment(directory, directory, "me").with(identities);
+        var here = new InvocationEnvironment(directory, directory, "me")
+                .with(identities)
+                .with(Map.of("PATH", System.getenv("PATH"), "HOME", directory.toString()));
         var inventory = new InventoryLoader(here, SudoPasswordAvailability.NOT_GIVEN, Map.of(), problems::add)
                 .load(List.of(Path.of("hosts.yml")));
         assertThat(inventory.toString() + problems).doesNotContain("s3cret", "AGE-SECRET-KEY");
@@ -116,8 +119,9 @@ class AgeFilesTest {
                 .filteredOn(problem -> problem.where().toString().contains("hosts.yml:17:1"))
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.summary())
-                        .isEqualTo("these SOPS values are encrypted for " + PUBLIC_KEY
-                                + ", but no age identity was found (searched SOPS_AGE_KEY, /home/me/keys.txt)"));
+                        .startsWith(
+                                "sops has no key that can decrypt this file (searched SOPS_AGE_KEY, /home/me/keys.txt)")
+                        .contains(PUBLIC_KEY));
     }
 
     @Test
@@ -136,9 +140,27 @@ class AgeFilesTest {
 
         replace("hosts.yml", "ansible_become_password", "ansible_password");
         load();
-        assertThat(problems)
+        assertThat(problems).singleElement().satisfies(problem -> {
+            assertThat(problem.code()).isEqualTo("sops-modified");
+            // sops does not report which value was moved, so the problem points to the metadata.
+            assertThat(problem.where().toString()).contains("hosts.yml:17:1");
+        });
+    }
+
+    @Test
+    void namesCauseWhenValueIsFirstNeededAfterLoading() throws IOException {
+        replace("host_vars/cp2.yml", "ansible_user", "token");
+        var resolver = new SecretResolver(load(), new Secrets(Map.of()));
+        assertThat(problems).isEmpty();
+        var later = new ArrayList<Problem>();
+
+        resolver.resolve(List.of("hostvars.cp2.token"), later::add);
+
+        assertThat(later)
                 .singleElement()
-                .satisfies(problem -> assertThat(problem.where().toString()).contains("hosts.yml:9:31"));
+                .extracting(Problem::summary)
+                .asString()
+                .contains("host_vars/cp2.yml:1:8: the file was modified outside SOPS");
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param workingDirectory the absolute directory against which relative paths are resolved
  * @param home the absolute directory that replaces {@code ~}
  * @param user the local login name, used for hosts without {@code ansible_user}
- * @param ansible the environment variables, for Ansible's settings and the lookup {@code env}
+ * @param ansible the environment variables, for Ansible's settings, the lookup {@code env} and {@code sops}
  * @param identities the age identities, which are also used for SOPS
  * @param shippedRunbooks the absolute directory of the runbooks that can be included by name
  */
