@@ -24,6 +24,8 @@ ansible-vault encrypt --vault-password-file vault-password host_vars/a/vault.yml
 cp "$SOPS_FIXTURES/key.txt" age.key
 cp "$SOPS_FIXTURES/group_vars/all.sops.yml" group_vars/
 echo 'from_age: zq-age-value' | age --encrypt --identity age.key >host_vars/a/values.yml.age
+echo 'from_sops: zq-sops-value' >host_vars/a/values.sops.yml
+sops encrypt --age "$(age-keygen -y age.key)" --in-place host_vars/a/values.sops.yml
 ssh-keygen -q -t ed25519 -N '' -f host.key
 ssh-keygen -q -t ed25519 -a 1 -N zq-key-passphrase -f ssh.key
 for name in tls other; do

@@ -14,7 +14,7 @@
     - copy: {dest: "{{ d }}/later", content: zq-private-later}
     - file: {path: "{{ d }}/later", mode: "0600"}
     - file: {path: "{{ d }}/closed/removed", state: absent}
-    - copy: {dest: "{{ d }}/encrypted", content: "{{ from_vault }} {{ from_age }}", mode: "0600"}
+    - copy: {dest: "{{ d }}/encrypted", content: "{{ from_vault }} {{ from_age }} {{ from_sops }}", mode: "0600"}
     - diff: false
       block:
         - blockinfile: {path: "{{ d }}/block", block: zq-diff-false, create: true}

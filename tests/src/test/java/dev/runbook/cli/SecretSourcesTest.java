@@ -14,6 +14,7 @@ import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.LocalHostInventory;
 import dev.runbook.cli.testing.ObjectStorage;
 import dev.runbook.cli.testing.SampleStore;
+import dev.runbook.cli.testing.SecretMarkers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -30,7 +31,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,13 +43,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Puts a marker into every source of secrets, runs commands with {@code --debug} against real servers, and searches
  * their output, reports and diagnostic logs. Each marker is {@code zq-} and the name of its source.
- * {@link SecretCanaryTest} searches journals and hosts for secret inputs.
+ * {@link SecretCanaryTest} searches journals and hosts for secret inputs, and {@code AwsCredentialsTest} has the
+ * markers for single sign-on tokens and role credentials.
  */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class SecretSourcesTest {
     private static final Path FIXTURES = CliRunner.home().resolve("tests/src/test/resources/secrets");
-    private static final Pattern ENCODED = Pattern.compile("[A-Za-z0-9+/]{12,}");
     private static final String REPORTS =
             " --summary reports/summary.md --html reports/page.html --junit reports/junit.xml";
     private static final String HOST =
@@ -123,7 +123,9 @@ class SecretSourcesTest {
         assertThat(applied.stderr()).containsPattern("a: path.write of run .* in \\d+ ms");
         assertThat(directory.resolve("host/new")).hasContent("zq-new-file");
         assertThat(directory.resolve("host/role")).hasContent("zq-role");
-        assertThat(directory.resolve("host/encrypted")).content(UTF_8).startsWith("zq-vault-value zq-age-value");
+        assertThat(directory.resolve("host/encrypted"))
+                .content(UTF_8)
+                .startsWith("zq-vault-value zq-age-value zq-sops-value");
         assertThat(requests.toString()).contains("zq-header", "zq-url-query", "zq-hidden-url", "zq-hidden-download");
 
         run(ExitCode.DONE, "runs show --json " + applied.runId());
@@ -233,6 +235,18 @@ class SecretSourcesTest {
         assertThat(run(ExitCode.STUCK, undelete).stderr()).contains("returned status 404");
         write("kubeconfig", kubeconfig.formatted(etcd, "token: [zq-malformed-kubeconfig"));
         run(ExitCode.BAD_INPUT, undelete);
+
+        write(
+                "kubeconfig",
+                kubeconfig.formatted(
+                        etcd,
+                        "exec: {apiVersion: client.authentication.k8s.io/v1, command: cat, args: [credential.json]}"));
+        write("credential.json", "{\"status\": {\"token\": \"zq-exec-token\"}}");
+        assertThat(run(ExitCode.STUCK, undelete).stderr()).contains("returned status 404");
+        write(
+                "credential.json",
+                "{\"status\": {\"token\": \"zq-exec-token\", \"expirationTimestamp\": \"zq-exec-expiry\"}}");
+        assertThat(run(ExitCode.BAD_INPUT, undelete).stderr()).contains("did not print a valid ExecCredential");
     }
 
     @Test
@@ -315,23 +329,8 @@ class SecretSourcesTest {
         return result;
     }
 
-    /** Searches a text, and every word that is valid Base64 or hexadecimal at any offset. */
     private static List<String> findSecrets(String text) {
-        var decoded = new StringBuilder(text);
-        for (var word : ENCODED.matcher(text).results().toList()) {
-            for (int offset = 0; offset < 4; offset++) {
-                var rest = word.group().substring(offset);
-                var digits = rest.substring(0, rest.length() / 4 * 4);
-                decoded.append('\n').append(new String(Base64.getDecoder().decode(digits), UTF_8));
-                if (digits.chars().allMatch(HexFormat::isHexDigit)) {
-                    decoded.append('\n').append(new String(HexFormat.of().parseHex(digits), UTF_8));
-                }
-            }
-        }
-        var found = new ArrayList<String>();
-        Pattern.compile("zq-[a-z][a-z3-]{2,}").matcher(decoded).results().forEach(marker -> found.add(marker.group()));
-        otherSecrets.stream().filter(secret -> decoded.indexOf(secret) >= 0).forEach(found::add);
-        return found;
+        return SecretMarkers.find(text, otherSecrets);
     }
 
     private static void startServer(String command) throws IOException {

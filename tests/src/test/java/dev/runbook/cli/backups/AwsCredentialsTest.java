@@ -7,6 +7,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.SecretMarkers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,10 +26,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Lists a store with each kind of AWS profile. One loopback server stands for S3, STS and the single sign-on services. */
+/**
+ * Lists a store with each kind of AWS profile. One loopback server stands for S3, STS and the single sign-on services.
+ * Every token and secret key is a marker, which must not appear in the output or in the diagnostic log.
+ */
+@ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class AwsCredentialsTest {
     private static final String PROFILES = """
@@ -63,15 +70,15 @@ class AwsCredentialsTest {
     void logInAndStartServer() throws Exception {
         Files.createDirectories(directory.resolve(".aws/sso/cache"));
         Files.writeString(directory.resolve(".aws/config"), PROFILES.replace("DIR", directory.toString()));
-        Files.writeString(directory.resolve("token"), "web-token");
+        Files.writeString(directory.resolve("token"), "zq-web-token");
         Files.writeString(directory.resolve("process.json"), """
-            {"Version": 1, "AccessKeyId": "process", "SecretAccessKey": "secret"}""");
+            {"Version": 1, "AccessKeyId": "process", "SecretAccessKey": "zq-secret"}""");
         writeToken("https://legacy.invalid/start", """
-            {"accessToken": "cached", "expiresAt": "2200-01-01T00:00:00Z"}""");
+            {"accessToken": "zq-cached", "expiresAt": "2200-01-01T00:00:00Z"}""");
         writeToken("company", """
-            {"accessToken": "expired", "expiresAt": "2000-01-01T00:00:00Z", "refreshToken": "refresh",
+            {"accessToken": "zq-expired", "expiresAt": "2000-01-01T00:00:00Z", "refreshToken": "zq-refresh",
              "region": "us-east-1", "startUrl": "https://company.invalid/start",
-             "clientId": "client", "clientSecret": "secret", "registrationExpiresAt": "2200-01-01T00:00:00Z"}""");
+             "clientId": "client", "clientSecret": "zq-secret", "registrationExpiresAt": "2200-01-01T00:00:00Z"}""");
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
             try (exchange) {
                 var body = answer(exchange).getBytes(UTF_8);
@@ -89,24 +96,24 @@ class AwsCredentialsTest {
 
     @ParameterizedTest
     @CsvSource({"legacy-sso, sso-cached", "role, role-of-sso-refreshed", "web, role-of-web-token"})
-    void signsRequestsWithTheKeyOfTheProfile(String profile, String key) {
+    void signsRequestsWithTheKeyOfTheProfile(String profile, String key) throws IOException {
         var result = listBackups("", Map.of("AWS_PROFILE", profile));
 
         assertThat(keysSeenByS3).as("%s", result).containsExactly(key);
     }
 
     @Test
-    void prefersProfileInUrlToKeyInEnvironment() {
+    void prefersProfileInUrlToKeyInEnvironment() throws IOException {
         var result = listBackups(
-                "&profile=process", Map.of("AWS_ACCESS_KEY_ID", "other", "AWS_SECRET_ACCESS_KEY", "secret"));
+                "&profile=process", Map.of("AWS_ACCESS_KEY_ID", "other", "AWS_SECRET_ACCESS_KEY", "zq-secret"));
 
         assertThat(keysSeenByS3).as("%s", result).containsExactly("process");
     }
 
     @Test
-    void refusesUnknownProfileInsteadOfUsingAnotherKey() {
-        var result =
-                listBackups("&profile=typo", Map.of("AWS_ACCESS_KEY_ID", "other", "AWS_SECRET_ACCESS_KEY", "secret"));
+    void refusesUnknownProfileInsteadOfUsingAnotherKey() throws IOException {
+        var result = listBackups(
+                "&profile=typo", Map.of("AWS_ACCESS_KEY_ID", "other", "AWS_SECRET_ACCESS_KEY", "zq-secret"));
 
         assertThat(result.exitCode()).isNotZero();
         assertThat(result.stderr()).contains("the AWS profile typo does not exist");
@@ -116,14 +123,14 @@ class AwsCredentialsTest {
     @Test
     void suggestsLoginWhenSessionHasExpired() throws Exception {
         writeToken("company", """
-            {"accessToken": "tiger-lily", "expiresAt": "2000-01-01T00:00:00Z"}""");
+            {"accessToken": "zq-expired", "expiresAt": "2000-01-01T00:00:00Z"}""");
 
         var result = listBackups("&profile=sso", Map.of());
 
         assertThat(result.exitCode()).isNotZero();
         assertThat(result.stderr())
                 .contains("cannot get credentials from the AWS profile sso", "aws sso login --profile sso")
-                .doesNotContain("tiger-lily");
+                .doesNotContain("zq-expired");
         assertThat(keysSeenByS3).isEmpty();
     }
 
@@ -139,17 +146,20 @@ class AwsCredentialsTest {
         var form = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
         return switch (exchange.getRequestURI().getPath()) {
             case "/token" -> """
-                {"accessToken": "refreshed", "expiresIn": 3600}""";
-            case "/federation/credentials" -> """
-                {"roleCredentials": {"accessKeyId": "sso-%s", "secretAccessKey": "secret", "sessionToken": "session",
-                 "expiration": 7258118400000}}""".formatted(headers.getFirst("x-amz-sso_bearer_token"));
+                {"accessToken": "zq-refreshed", "expiresIn": 3600}""";
+            case "/federation/credentials" ->
+                """
+                {"roleCredentials": {"accessKeyId": "sso-%s", "secretAccessKey": "zq-secret", "sessionToken": "zq-session",
+                 "expiration": 7258118400000}}""".formatted(String.valueOf(headers.getFirst("x-amz-sso_bearer_token"))
+                        .replace("zq-", ""));
             case "/" ->
                 """
                 <%1$sResponse><%1$sResult><Credentials><AccessKeyId>role-of-%2$s</AccessKeyId>
-                <SecretAccessKey>secret</SecretAccessKey><SessionToken>session</SessionToken>
+                <SecretAccessKey>zq-role-secret</SecretAccessKey><SessionToken>zq-role-session</SessionToken>
                 <Expiration>2200-01-01T00:00:00Z</Expiration></Credentials></%1$sResult></%1$sResponse>
                 """.formatted(
-                        form.replaceFirst(".*Action=(\\w+).*", "$1"), form.contains("=web-token") ? "web-token" : key);
+                                form.replaceFirst(".*Action=(\\w+).*", "$1"),
+                                form.contains("=zq-web-token") ? "web-token" : key);
             case String _ -> {
                 keysSeenByS3.add(key);
                 yield "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
@@ -157,7 +167,7 @@ class AwsCredentialsTest {
         };
     }
 
-    private CliResult listBackups(String query, Map<String, String> variables) {
+    private CliResult listBackups(String query, Map<String, String> variables) throws IOException {
         var endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
         var environment = new HashMap<>(Map.of(
                 "HOME", directory.toString(),
@@ -168,10 +178,21 @@ class AwsCredentialsTest {
                 "AWS_ENDPOINT_URL", endpoint,
                 "AWS_EC2_METADATA_DISABLED", "true"));
         environment.putAll(variables);
-        return new CliRunner(directory.resolve("state"))
+        var result = new CliRunner(directory.resolve("state"))
                 .run(
                         directory,
                         environment,
-                        List.of("backups", "list", "s3://backups/prod?endpoint=" + endpoint + query));
+                        List.of("backups", "list", "s3://backups/prod?endpoint=" + endpoint + query, "--debug"));
+        assertThat(SecretMarkers.find(result.toString(), List.of()))
+                .as("secrets in%n%s", result)
+                .isEmpty();
+        try (var logs = Files.list(directory.resolve("state/logs"))) {
+            assertThat(logs)
+                    .isNotEmpty()
+                    .allSatisfy(log -> assertThat(SecretMarkers.find(Files.readString(log), List.of()))
+                            .as("secrets in %s", log)
+                            .isEmpty());
+        }
+        return result;
     }
 }
