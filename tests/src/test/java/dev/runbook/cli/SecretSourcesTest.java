@@ -72,7 +72,7 @@ class SecretSourcesTest {
 
     @BeforeAll
     static void startServers() throws IOException {
-        var sops = CliRunner.home().resolve("engine/inventory/src/test/resources/load/age");
+        var sops = CliRunner.home().resolve("engine/language/src/test/resources/load/age");
         new ClusterShell(directory, Map.of("SOPS_FIXTURES", sops.toString(), "LC_ALL", "C.UTF-8"))
                 .run("sh '" + FIXTURES.resolve("prepare.sh") + "'");
         for (var key : List.of("age.key", "ssh.key", "host.key", "tls.key", "tls.pkcs8")) {

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.formats.crypto.AgeDecryptionKeys;
-import dev.runbook.formats.yaml.YamlDialect;
-import dev.runbook.formats.yaml.YamlDocument;
+import dev.runbook.engine.crypto.AgeDecryptionKeys;
+import dev.runbook.engine.formats.yaml.YamlDialect;
+import dev.runbook.engine.formats.yaml.YamlDocument;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
