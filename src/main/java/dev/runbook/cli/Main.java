@@ -193,6 +193,8 @@ public final class Main implements Runnable {
                 .forEach(program::addSubcommand);
         addStandardOptions(program.getCommandSpec());
         CommandOverview.installInUsageHelp(program.getCommandSpec().usageMessage());
+        // Otherwise, picocli would skip the unknown word in "backup list" and report an error of the command "list".
+        program.getCommandSpec().parser().stopAtUnmatched(true);
         // In `-e @vars.yml`, the file contains YAML. picocli would expand the file into arguments and print them on
         // failure, so @-file expansion is disabled.
         return program.setExpandAtFiles(false);
