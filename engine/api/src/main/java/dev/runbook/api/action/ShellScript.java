@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /**
@@ -37,15 +38,34 @@ import java.util.List;
  *
  * @param owner the class relative to which the resources are found
  * @param resources the files that make up the script, which are always sent together
+ * @param dependencies the scripts whose functions this script calls. Each is sent once per shell, before this script.
  */
-public record ShellScript(Class<?> owner, List<String> resources) {
+public record ShellScript(Class<?> owner, List<String> resources, List<ShellScript> dependencies) {
     public ShellScript {
         resources = List.copyOf(resources);
+        dependencies = List.copyOf(dependencies);
     }
 
     /** Returns the script that consists of the given resources in the package of a class. */
     public static ShellScript of(Class<?> owner, String... resources) {
-        return new ShellScript(owner, List.of(resources));
+        return new ShellScript(owner, List.of(resources), List.of());
+    }
+
+    /** Returns a copy of this script that may also call the functions of another script. */
+    public ShellScript requiring(ShellScript dependency) {
+        var all = new ArrayList<>(dependencies);
+        all.add(dependency);
+        return new ShellScript(owner, resources, all);
+    }
+
+    /** Returns this script's direct and indirect dependencies, followed by the script itself. */
+    public List<ShellScript> listInLoadOrder() {
+        var scripts = new LinkedHashSet<ShellScript>();
+        for (var dependency : dependencies) {
+            scripts.addAll(dependency.listInLoadOrder());
+        }
+        scripts.add(this);
+        return List.copyOf(scripts);
     }
 
     public ShellCall call(String function, String... arguments) {
@@ -57,7 +77,7 @@ public record ShellScript(Class<?> owner, List<String> resources) {
     }
 
     /**
-     * Reads the text of the script.
+     * Reads the text of the script, without its dependencies.
      *
      * @throws IllegalArgumentException if a resource does not exist
      */

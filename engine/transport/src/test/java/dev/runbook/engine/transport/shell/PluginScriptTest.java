@@ -118,6 +118,24 @@ class PluginScriptTest extends LocalShellTestBase {
         assertDone(new SampleAction(write("a")));
     }
 
+    @Test
+    void sendsDependencyOnceWithScriptThatRequiresIt() {
+        var dependent = ShellScript.of(PluginScriptLoader.class).requiring(SCRIPT);
+        var loader = new PluginScriptLoader();
+
+        loader.require(dependent.call("sample_write"));
+        assertThat(loader.takeDefinitions()).containsOnlyOnce("sample_write()");
+        loader.require(write("a"));
+        assertThat(loader.takeDefinitions()).doesNotContain("sample_write()");
+    }
+
+    @Test
+    void refusesCallWhoseDependencyCannotBeLoaded() {
+        var call = SCRIPT.requiring(BROKEN).call("sample_write", write("a").arguments());
+
+        assertRefused(new SampleAction(call), "syntax-error.txt cannot be loaded");
+    }
+
     /** See ansible/ansible#68694 and #25892. */
     @Test
     void refusesScriptThatReplacesFunctionOfEngineOrOtherPlugin() {

@@ -37,7 +37,16 @@ public final class PluginScriptLoader {
      *     another plugin
      */
     public synchronized void require(ShellCall call) {
-        var script = call.script();
+        var needed = call.script().listInLoadOrder();
+        needed.forEach(this::queueScript);
+        // The function is refused if any of the scripts cannot be loaded. The call's own script is checked first,
+        // so that the message about a missing function names that script.
+        for (var script : needed.reversed()) {
+            queueCheck(script, call.function());
+        }
+    }
+
+    private void queueScript(ShellScript script) {
         if (!scripts.contains(script)) {
             var text = script.readText();
             registerFunctions(script, text);
@@ -45,12 +54,12 @@ public final class PluginScriptLoader {
                     "rb_load_script", List.of(Integer.toString(scripts.size()), text)));
             scripts.add(script);
         }
+    }
+
+    private void queueCheck(ShellScript script, String function) {
         var check = BatchScriptRenderer.renderFunctionCall(
                 "rb_require_function",
-                List.of(
-                        Integer.toString(scripts.indexOf(script)),
-                        String.join(", ", script.resources()),
-                        call.function()));
+                List.of(Integer.toString(scripts.indexOf(script)), String.join(", ", script.resources()), function));
         if (sentChecks.add(check)) {
             pending.append(check);
         }
