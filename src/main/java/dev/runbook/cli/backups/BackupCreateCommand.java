@@ -13,11 +13,10 @@ import dev.runbook.engine.controller.UsageException;
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.catalog.DownloadProgressReporter;
+import dev.runbook.etcd.backup.writer.BackupEndpointSelector;
 import dev.runbook.etcd.backup.writer.DefaultBackupWriter;
-import dev.runbook.etcd.cluster.action.StreamSnapshot;
-import dev.runbook.etcd.cluster.action.execution.BackupEndpointSelector;
-import dev.runbook.etcd.cluster.action.execution.EtcdEndpointSnapshotSource;
-import dev.runbook.etcd.cluster.action.execution.NoSuitableMemberException;
+import dev.runbook.etcd.backup.writer.EtcdEndpointSnapshotSource;
+import dev.runbook.etcd.backup.writer.NoSuitableMemberException;
 import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
 import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
@@ -123,7 +122,7 @@ final class BackupCreateCommand implements Callable<Integer> {
         var source = new EtcdEndpointSnapshotSource(
                 members,
                 chosen,
-                minutes == null ? StreamSnapshot.computeSnapshotTimeout(chosen.size()) : Duration.ofMinutes(minutes),
+                minutes == null ? MemberDialer.computeSnapshotTimeout(chosen.size()) : Duration.ofMinutes(minutes),
                 (bytes, total) -> progress.onProgress("snapshot of " + chosen.name(), bytes, total));
         var manifest = writeBackup(writer, target, source);
         DefaultBackupWriter.findWarning(manifest).ifPresent(warning -> terminal.printNote("runbook: " + warning));

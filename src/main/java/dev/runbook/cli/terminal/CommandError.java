@@ -4,7 +4,7 @@ import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.crypto.BackupCryptoException;
 import dev.runbook.etcd.backup.catalog.BackupException;
 import dev.runbook.etcd.backup.store.BackupStoreException;
-import dev.runbook.etcd.cluster.action.execution.NoSuitableMemberException;
+import dev.runbook.etcd.backup.writer.NoSuitableMemberException;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.UnreachablePointException;
 import dev.runbook.etcd.objects.undelete.ApiException;

@@ -11,11 +11,11 @@ import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
 import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.model.RestoredMemberSpec;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestClusterImages;
 import java.nio.file.Files;
@@ -71,7 +71,7 @@ class EtcdutlFromImageTest {
                     1,
                     OptionalLong.empty(),
                     Optional.empty());
-            var restore = new EtcdDataAction.RestoreSnapshot(
+            var restore = new RestoreSnapshot(
                     new EtcdTool.DockerImageBinary("etcdutl", IMAGE, "docker"),
                     snapshot.toString(),
                     directory + "/data",

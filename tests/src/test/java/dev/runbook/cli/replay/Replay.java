@@ -12,10 +12,10 @@ import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
 import dev.runbook.etcd.cluster.simulation.SimulatedCluster;
 import dev.runbook.etcd.cluster.simulation.SimulatedSnapshotCache;
 import java.io.IOException;
@@ -81,11 +81,9 @@ public final class Replay {
                 .filter(action -> !action.direction().appliesToNormalRun())
                 .filter(WaitForProbeAction.class::isInstance)
                 .map(action -> ((WaitForProbeAction) action).probe())
-                .filter(ControlPlaneProbe.MemberStateProbe.class::isInstance)
-                .mapToLong(probe -> ((ControlPlaneProbe.MemberStateProbe) probe)
-                        .expected()
-                        .minimumRevision()
-                        .orElse(0))
+                .filter(MemberStateProbe.class::isInstance)
+                .mapToLong(probe ->
+                        ((MemberStateProbe) probe).expected().minimumRevision().orElse(0))
                 .max()
                 .orElse(0);
     }

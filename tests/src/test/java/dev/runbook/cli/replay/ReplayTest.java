@@ -12,7 +12,7 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.transport.LocalFileReader;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,9 +123,8 @@ public class ReplayTest {
         return Recording.plan(events).steps().stream()
                 .flatMap(step -> step.actions().values().stream())
                 .flatMap(List::stream)
-                .filter(EtcdDataAction.RestoreSnapshot.class::isInstance)
-                .map(action ->
-                        ((EtcdDataAction.RestoreSnapshot) action).member().token())
+                .filter(RestoreSnapshot.class::isInstance)
+                .map(action -> ((RestoreSnapshot) action).member().token())
                 .findFirst()
                 .orElse("none");
     }

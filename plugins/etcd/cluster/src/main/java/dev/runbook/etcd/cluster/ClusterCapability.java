@@ -6,18 +6,25 @@ import dev.runbook.api.step.StepType;
 import dev.runbook.engine.runtime.facts.FactProvider.FactSources;
 import dev.runbook.engine.runtime.facts.FactProvider.HostFactRequest;
 import dev.runbook.engine.transport.HostSideReplacement;
-import dev.runbook.etcd.cluster.action.ControlPlaneAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.checks.PostRestoreCheckStep;
 import dev.runbook.etcd.cluster.checks.PreflightStep;
 import dev.runbook.etcd.cluster.checks.VerifyKubeletsStep;
 import dev.runbook.etcd.cluster.checks.VerifyStep;
+import dev.runbook.etcd.cluster.containers.ContainerAction;
+import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
+import dev.runbook.etcd.cluster.containers.ContainerStoppedProbe;
+import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
+import dev.runbook.etcd.cluster.etcdctl.CheckWriteLatency;
+import dev.runbook.etcd.cluster.etcdctl.DisarmNoSpaceAlarm;
+import dev.runbook.etcd.cluster.etcdctl.MoveLeader;
+import dev.runbook.etcd.cluster.etcdctl.PutAndDeleteKeys;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
 import dev.runbook.etcd.cluster.facts.gather.ProbeFactCollector;
 import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
 import dev.runbook.etcd.cluster.facts.gather.UnreachableMemberCheck;
+import dev.runbook.etcd.cluster.kubeadm.ReplaceKubeadmConfigAction;
 import dev.runbook.etcd.cluster.lifecycle.PatchManifestStep;
 import dev.runbook.etcd.cluster.lifecycle.ReleaseLeaderLeasesStep;
 import dev.runbook.etcd.cluster.lifecycle.RestartApiServerStep;
@@ -28,6 +35,23 @@ import dev.runbook.etcd.cluster.lifecycle.StartApiServerStep;
 import dev.runbook.etcd.cluster.lifecycle.StartEtcdStep;
 import dev.runbook.etcd.cluster.lifecycle.StopApiServerStep;
 import dev.runbook.etcd.cluster.lifecycle.StopEtcdStep;
+import dev.runbook.etcd.cluster.probes.ApiServerRedundancyProbe;
+import dev.runbook.etcd.cluster.probes.AuthenticatedApiRequestProbe;
+import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.KeyCountProbe;
+import dev.runbook.etcd.cluster.probes.KeyExistenceProbe;
+import dev.runbook.etcd.cluster.probes.KubeletHeartbeatProbe;
+import dev.runbook.etcd.cluster.probes.LeaseRenewalProbe;
+import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.MemberRollbackSafetyProbe;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
+import dev.runbook.etcd.cluster.probes.MemberVersionProbe;
+import dev.runbook.etcd.cluster.probes.MemberWritableProbe;
+import dev.runbook.etcd.cluster.probes.MetricThresholdProbe;
+import dev.runbook.etcd.cluster.probes.PeerPortClosedProbe;
+import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
+import dev.runbook.etcd.cluster.probes.QuorumSafetyProbe;
+import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -56,7 +80,34 @@ public final class ClusterCapability implements Capability {
 
     @Override
     public List<Class<?>> storedTypes() {
-        return List.of(ControlPlaneAction.class, ControlPlaneProbe.class, HostSideReplacement.class);
+        return List.of(
+                ContainerAction.class,
+                ContainerRunningProbe.class,
+                ContainerStoppedProbe.class,
+                StartupRequirementsProbe.class,
+                ReplaceKubeadmConfigAction.class,
+                VerifyLogUnchangedAction.class,
+                MoveLeader.class,
+                DisarmNoSpaceAlarm.class,
+                CheckWriteLatency.class,
+                PutAndDeleteKeys.class,
+                MemberStateProbe.class,
+                MemberWritableProbe.class,
+                MemberVersionProbe.class,
+                MemberRollbackSafetyProbe.class,
+                QuorumSafetyProbe.class,
+                MemberConsistencyProbe.class,
+                BestEffortConsistencyProbe.class,
+                KeyExistenceProbe.class,
+                KeyCountProbe.class,
+                MetricThresholdProbe.class,
+                LeaseRenewalProbe.class,
+                KubeletHeartbeatProbe.class,
+                ApiServerRedundancyProbe.class,
+                AuthenticatedApiRequestProbe.class,
+                PeerPortOpenProbe.class,
+                PeerPortClosedProbe.class,
+                HostSideReplacement.class);
     }
 
     @Override

@@ -9,13 +9,13 @@ import dev.runbook.engine.runtime.planfile.DriftDetector;
 import dev.runbook.engine.runtime.planfile.HostFingerprint;
 import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
-import dev.runbook.etcd.cluster.action.StreamSnapshot;
+import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.HostFactsFingerprint;
 import dev.runbook.etcd.cluster.facts.file.FactsFile;
 import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigUpdate;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +76,7 @@ public final class ClusterDriftDetector implements DriftDetector<HostFacts> {
      * restore would make watch clients miss events.
      */
     private static boolean isRestoreToOlderRevision(long liveRevision, Action action) {
-        return action instanceof EtcdDataAction.RestoreSnapshot restore
+        return action instanceof RestoreSnapshot restore
                 && restore.member().bump().isPresent()
                 && restore.member().revision() < liveRevision;
     }

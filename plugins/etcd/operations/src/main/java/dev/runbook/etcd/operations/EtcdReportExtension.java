@@ -7,13 +7,20 @@ import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
 import dev.runbook.engine.controller.reports.ReportExtension;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
-import dev.runbook.etcd.cluster.action.StreamSnapshot;
+import dev.runbook.etcd.backup.actions.SaveSnapshot;
+import dev.runbook.etcd.backup.actions.StreamSnapshot;
+import dev.runbook.etcd.cluster.action.SshTunnelProbe;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimeCalculator;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.ExpectedMemberState;
+import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.KeyCountProbe;
+import dev.runbook.etcd.cluster.probes.KeyExistenceProbe;
+import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
+import dev.runbook.etcd.cluster.probes.PeerPortClosedProbe;
+import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.operations.restore.ReplacedDataFinder;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +47,7 @@ public final class EtcdReportExtension implements ReportExtension {
     @Override
     public Optional<SavedFile> findSavedFile(Action action) {
         return switch (action) {
-            case EtcdDataAction.SaveSnapshot save -> Optional.of(new SavedFile(save.path(), false, SNAPSHOT));
+            case SaveSnapshot save -> Optional.of(new SavedFile(save.path(), false, SNAPSHOT));
             case StreamSnapshot stream ->
                 Optional.of(new SavedFile(stream.target().toString(), true, SNAPSHOT));
             case Action _ -> Optional.empty();
@@ -63,7 +70,7 @@ public final class EtcdReportExtension implements ReportExtension {
 
     @Override
     public List<VerifiedValue> listVerifiedValues(Probe probe, Map<String, String> mismatches) {
-        if (!(probe instanceof ControlPlaneProbe.MemberStateProbe(var access, var expected))) {
+        if (!(probe instanceof MemberStateProbe(var access, var expected))) {
             return isVerification(probe) ? List.of(buildValueByProbeType(probe)) : List.of();
         }
         var values = new ArrayList<VerifiedValue>();
@@ -92,22 +99,20 @@ public final class EtcdReportExtension implements ReportExtension {
 
     /** Returns whether a probe verifies the cluster, rather than waiting for another member to start or stop. */
     private static boolean isVerification(Probe probe) {
-        return (probe instanceof ControlPlaneProbe.SshTunnelProbe || probe instanceof Probe.HttpsHealthProbe)
-                && !(probe instanceof ControlPlaneProbe.PeerPortOpenProbe
-                        || probe instanceof ControlPlaneProbe.PeerPortClosedProbe);
+        return (probe instanceof SshTunnelProbe || probe instanceof Probe.HttpsHealthProbe)
+                && !(probe instanceof PeerPortOpenProbe || probe instanceof PeerPortClosedProbe);
     }
 
     private static VerifiedValue buildValueByProbeType(Probe probe) {
         return switch (probe) {
             case Probe.HttpsHealthProbe https ->
                 new VerifiedValue("https://" + https.host() + ":" + https.port() + https.path(), "200");
-            case ControlPlaneProbe.MemberConsistencyProbe(var members) -> buildValueForConsistencyProbe(members, true);
-            case ControlPlaneProbe.BestEffortConsistencyProbe compared ->
+            case MemberConsistencyProbe(var members) -> buildValueForConsistencyProbe(members, true);
+            case BestEffortConsistencyProbe compared ->
                 buildValueForConsistencyProbe(compared.members(), compared.comparesHashes());
-            case ControlPlaneProbe.KeyCountProbe keys ->
+            case KeyCountProbe keys ->
                 new VerifiedValue("Keys at revision " + keys.revision(), String.valueOf(keys.keys()));
-            case ControlPlaneProbe.KeyExistenceProbe key ->
-                new VerifiedValue(key.key(), key.present() ? "present" : "absent");
+            case KeyExistenceProbe key -> new VerifiedValue(key.key(), key.present() ? "present" : "absent");
             case Probe any -> new VerifiedValue(any.describe(), "yes");
         };
     }

@@ -7,10 +7,17 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.text.MultiHostOutputLine;
-import dev.runbook.etcd.cluster.action.BackupAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
-import dev.runbook.etcd.cluster.action.StreamSnapshot;
+import dev.runbook.etcd.backup.actions.BackupAction;
+import dev.runbook.etcd.backup.actions.SaveSnapshot;
+import dev.runbook.etcd.backup.actions.StreamSnapshot;
+import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.KeyExistenceProbe;
+import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
+import dev.runbook.etcd.cluster.probes.MemberVersionProbe;
+import dev.runbook.etcd.cluster.probes.MemberWritableProbe;
+import dev.runbook.etcd.cluster.probes.PeerPortClosedProbe;
+import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.operations.restore.RestoreDrillTimer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -90,8 +97,7 @@ public final class VerificationSummary {
     }
 
     private static boolean isEtcdWriteCheck(Action action) {
-        return action instanceof WaitForProbeAction await
-                && await.probe() instanceof ControlPlaneProbe.MemberWritableProbe;
+        return action instanceof WaitForProbeAction await && await.probe() instanceof MemberWritableProbe;
     }
 
     private Action findAction(RunEvent.ActionEnded ended) {
@@ -103,7 +109,7 @@ public final class VerificationSummary {
     private void recordRetainedArtifact(String host, Action action) {
         if (action instanceof StreamSnapshot stream) {
             retained.add("retained: " + stream.target());
-        } else if (action instanceof EtcdDataAction.SaveSnapshot save) {
+        } else if (action instanceof SaveSnapshot save) {
             retained.add("retained: " + host + ":" + save.path());
         } else if (action instanceof BackupAction backup) {
             retained.add("retained: " + backup.target().location());
@@ -133,12 +139,10 @@ public final class VerificationSummary {
         // An optional check that produced a warning does not count as passed. The warning is reported at the end of the
         // run.
         if (caveat.isEmpty()
-                || !(probe.isAdvisory()
-                        || probe instanceof ControlPlaneProbe.BestEffortConsistencyProbe
-                        || isEtcdWriteCheck(action))) {
+                || !(probe.isAdvisory() || probe instanceof BestEffortConsistencyProbe || isEtcdWriteCheck(action))) {
             // If the test write succeeded without a warning, none of the tolerated etcd alarms was active.
-            var proven = probe instanceof ControlPlaneProbe.MemberWritableProbe(var access, var _)
-                    ? new ControlPlaneProbe.MemberWritableProbe(access, List.of())
+            var proven = probe instanceof MemberWritableProbe(var access, var _)
+                    ? new MemberWritableProbe(access, List.of())
                     : probe;
             recordPassedCheck(host, toCheckDeduplicationKey(proven), proven.describe() + caveat);
         }
@@ -150,20 +154,18 @@ public final class VerificationSummary {
      */
     private static boolean isFinalStateCheck(Probe probe) {
         return !(probe.isRollbackPrecondition()
-                || probe instanceof ControlPlaneProbe.PeerPortOpenProbe
-                || probe instanceof ControlPlaneProbe.PeerPortClosedProbe);
+                || probe instanceof PeerPortOpenProbe
+                || probe instanceof PeerPortClosedProbe);
     }
 
     private static String toCheckDeduplicationKey(Probe probe) {
         return switch (probe) {
-            case ControlPlaneProbe.MemberStateProbe member
+            case MemberStateProbe member
             when member.expected().tolerated().isPresent()
                     && member.expected().hash().isEmpty() -> TOLERATED_ALARMS;
-            case ControlPlaneProbe.MemberVersionProbe member ->
-                "version of " + member.access().url();
-            case ControlPlaneProbe.MemberConsistencyProbe _, ControlPlaneProbe.BestEffortConsistencyProbe _ ->
-                "agreement";
-            case ControlPlaneProbe.KeyExistenceProbe key ->
+            case MemberVersionProbe member -> "version of " + member.access().url();
+            case MemberConsistencyProbe _, BestEffortConsistencyProbe _ -> "agreement";
+            case KeyExistenceProbe key ->
                 "key " + key.key() + " at " + key.access().url();
             case Probe _ -> probe.describe();
         };

@@ -8,8 +8,8 @@ import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.engine.controller.reports.live.LiveTranscript;
 import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.etcd.cluster.action.ContainerAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.containers.ContainerStoppedProbe;
+import dev.runbook.etcd.cluster.containers.StopContainers;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimePhase;
 import dev.runbook.etcd.cluster.downtime.EstimatedApiDowntime;
 import java.io.IOException;
@@ -24,12 +24,12 @@ class LiveDowntimeTest {
 
     private static final Action STOP_UNIT = new SystemdUnitAction.StopUnit("etcd.service");
     private static final Action AWAIT_CONTAINER_GONE = new WaitForProbeAction(
-            new ControlPlaneProbe.ContainerStoppedProbe("etcd"), Duration.ofMinutes(2), ActionExecutionPhase.FORWARD);
+            new ContainerStoppedProbe("etcd"), Duration.ofMinutes(2), ActionExecutionPhase.FORWARD);
     private static final Action AWAIT_API_READY = new WaitForProbeAction(
             new Probe.HttpsHealthProbe("192.0.2.11", 6443, "/readyz", Optional.empty()),
             Duration.ofMinutes(5),
             ActionExecutionPhase.FORWARD);
-    private static final Action STOP_API = new ContainerAction.StopContainers(
+    private static final Action STOP_API = new StopContainers(
             "kubelet.service",
             List.of("kube-apiserver", "kube-scheduler"),
             Duration.ofSeconds(5),

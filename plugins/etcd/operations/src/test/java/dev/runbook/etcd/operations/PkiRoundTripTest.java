@@ -16,9 +16,10 @@ import dev.runbook.engine.transport.NodeLockResult;
 import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
+import dev.runbook.etcd.backup.actions.BackUpFiles;
+import dev.runbook.etcd.backup.actions.BackUpSnapshot;
+import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
-import dev.runbook.etcd.cluster.action.BackupAction;
-import dev.runbook.etcd.cluster.action.execution.BackupWriter;
 import dev.runbook.etcd.cluster.client.UnreachableMemberDialer;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -110,13 +111,12 @@ class PkiRoundTripTest {
     /** A backup writer that stores the archive as a plain file, like a backup that has been fetched and decrypted. */
     private final class PlainFileBackupWriter implements BackupWriter {
         @Override
-        public String write(BackupAction.BackUpSnapshot action, SnapshotStreamSource source) {
+        public String write(BackUpSnapshot action, SnapshotStreamSource source) {
             throw new AssertionError("no snapshot is taken here");
         }
 
         @Override
-        public String write(BackupAction.BackUpFiles action, HostFileSource source)
-                throws IOException, NodeUnreachableException {
+        public String write(BackUpFiles action, HostFileSource source) throws IOException, NodeUnreachableException {
             try (var out = Files.newOutputStream(temporary.resolve("cp1.tar"))) {
                 source.stream(out);
             }
@@ -126,7 +126,7 @@ class PkiRoundTripTest {
 
     private ActionResult backUp(List<String> required, List<String> optional) {
         var target = new BackupTarget("/store/prod", "prod", "cp1", List.of(), Optional.empty());
-        return execute(List.of(new BackupAction.BackUpFiles("kubeadm", required, optional, target, TIMEOUT)))
+        return execute(List.of(new BackUpFiles("kubeadm", required, optional, target, TIMEOUT)))
                 .getLast();
     }
 

@@ -8,12 +8,16 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.MaintenanceAction;
-import dev.runbook.etcd.cluster.action.MembershipAction.EtcdctlConnection;
+import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.model.ExpectedMemberState;
+import dev.runbook.etcd.cluster.probes.LeaseRenewalProbe;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
+import dev.runbook.etcd.cluster.probes.MemberVersionProbe;
+import dev.runbook.etcd.cluster.probes.MemberWritableProbe;
+import dev.runbook.etcd.cluster.probes.QuorumSafetyProbe;
+import dev.runbook.etcd.operations.maintenance.DefragmentMember;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class VerificationSummaryTest {
     private static final EtcdConnectionConfig ACCESS = new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty());
     private static final Action LEASES = new WaitForProbeAction(
-            new ControlPlaneProbe.LeaseRenewalProbe(ACCESS, 5, Optional.empty(), Optional.empty()),
+            new LeaseRenewalProbe(ACCESS, 5, Optional.empty(), Optional.empty()),
             Duration.ofMinutes(1),
             ActionExecutionPhase.FORWARD);
 
@@ -49,9 +53,7 @@ class VerificationSummaryTest {
     void doesNotReportWriteCheckAsPassedWhileAlarmIsActive() {
         var text = new VerificationSummary();
         var write = new WaitForProbeAction(
-                new ControlPlaneProbe.MemberWritableProbe(ACCESS, List.of("NOSPACE")),
-                Duration.ZERO,
-                ActionExecutionPhase.FORWARD);
+                new MemberWritableProbe(ACCESS, List.of("NOSPACE")), Duration.ZERO, ActionExecutionPhase.FORWARD);
 
         text.processEvent(actionEndedEvent(
                 text, write, new ActionResult.SuccessResult(Duration.ZERO, Optional.of("etcd still rejects writes"))));
@@ -64,7 +66,7 @@ class VerificationSummaryTest {
     void warnsWhenDefragmentationBlocksMemberForTooLong() {
         var text = new VerificationSummary();
         var through = new EtcdctlConnection(new EtcdTool.HostBinary("etcdctl", "/usr/bin/etcdctl"), List.of(ACCESS));
-        var defragment = new MaintenanceAction.DefragmentMember(through, Duration.ofMinutes(3), Optional.empty());
+        var defragment = new DefragmentMember(through, Duration.ofMinutes(3), Optional.empty());
 
         assertThat(text.findWarning(
                         actionEndedEvent(text, defragment, new ActionResult.SuccessResult(Duration.ofSeconds(6)))))
@@ -110,11 +112,11 @@ class VerificationSummaryTest {
         var healthy = new ExpectedMemberState(
                 Optional.empty(), Optional.empty(), OptionalLong.empty(), Optional.empty(), true);
         var probes = List.<Probe>of(
-                new ControlPlaneProbe.QuorumSafetyProbe(ACCESS, List.of(), 1),
-                new ControlPlaneProbe.MemberStateProbe(ACCESS, healthy.withToleratedAlarms(List.of("NOSPACE"))),
-                new ControlPlaneProbe.MemberVersionProbe(ACCESS, "3.5.16", Optional.empty()),
-                new ControlPlaneProbe.MemberVersionProbe(ACCESS, "3.6.4", Optional.empty()),
-                new ControlPlaneProbe.MemberWritableProbe(ACCESS, List.of("NOSPACE")));
+                new QuorumSafetyProbe(ACCESS, List.of(), 1),
+                new MemberStateProbe(ACCESS, healthy.withToleratedAlarms(List.of("NOSPACE"))),
+                new MemberVersionProbe(ACCESS, "3.5.16", Optional.empty()),
+                new MemberVersionProbe(ACCESS, "3.6.4", Optional.empty()),
+                new MemberWritableProbe(ACCESS, List.of("NOSPACE")));
         var summary = new VerificationSummary();
         for (var probe : probes) {
             var actions = List.<Action>of(new WaitForProbeAction(probe, Duration.ZERO, ActionExecutionPhase.FORWARD));

@@ -10,7 +10,7 @@ import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.engine.runtime.facts.FileFacts;
-import dev.runbook.etcd.cluster.action.BackupAction;
+import dev.runbook.etcd.backup.actions.BackUpFiles;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.model.BackupTarget;
@@ -134,7 +134,7 @@ public final class BackupPkiStep extends ControlPlaneStep<BackupPkiStep.Paramete
         parameters.include().stream().filter(path -> !needed.contains(path)).forEach(needed::add);
         var stem = BackupBaseName.computeBaseName(context, parameters.to(), parameters.backupName());
         return StepPlan.PlannedActions.builder()
-                .actions(List.of(new BackupAction.BackUpFiles(
+                .actions(List.of(new BackUpFiles(
                         profile.get().label(),
                         needed,
                         files.optionalPaths(),

@@ -13,10 +13,11 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.engine.formats.text.ByteSizeFormatter;
-import dev.runbook.etcd.cluster.action.BackupAction;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
-import dev.runbook.etcd.cluster.action.StreamSnapshot;
+import dev.runbook.etcd.backup.actions.BackUpSnapshot;
+import dev.runbook.etcd.backup.actions.SaveSnapshot;
+import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
+import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
@@ -222,7 +223,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
     private static Duration computeSnapshotTimeout(ControlPlaneContext context, String chosen) {
         var member = context.cluster().of(chosen).member().orElseThrow();
         return context.timeoutOrDefault(
-                StreamSnapshot.computeSnapshotTimeout(member.data().databaseBytes()));
+                MemberDialer.computeSnapshotTimeout(member.data().databaseBytes()));
     }
 
     /**
@@ -260,7 +261,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
             unencrypted = Optional.of(createUnencryptedWarning(target));
         }
         return PlannedActions.builder()
-                .actions(List.of(new BackupAction.BackUpSnapshot(
+                .actions(List.of(new BackUpSnapshot(
                         member.access(),
                         Optional.of(member.databasePath()),
                         target,
@@ -374,8 +375,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
         if (parameters.to().isEmpty()) {
             actions.ensureDirectory(directory, layout.workDirectoryAttributes());
         }
-        actions.add(new EtcdDataAction.SaveSnapshot(
-                tool.get(), member.access(), target, computeSnapshotTimeout(context, chosen)));
+        actions.add(new SaveSnapshot(tool.get(), member.access(), target, computeSnapshotTimeout(context, chosen)));
         return PlannedActions.builder()
                 .actions(actions.toList())
                 .outputs(outputs)

@@ -15,14 +15,15 @@ import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupManifest.StoredObjectInfo;
 import dev.runbook.etcd.backup.BackupName;
 import dev.runbook.etcd.backup.StreamDigest;
+import dev.runbook.etcd.backup.actions.BackUpFiles;
+import dev.runbook.etcd.backup.actions.BackUpSnapshot;
+import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.backup.bundle.HostFileTarArchive;
 import dev.runbook.etcd.backup.catalog.BackupCatalog;
 import dev.runbook.etcd.backup.catalog.BackupContinuity;
 import dev.runbook.etcd.backup.store.BackupStore;
 import dev.runbook.etcd.backup.store.BackupStoreException;
 import dev.runbook.etcd.backup.store.BackupStoreFactory;
-import dev.runbook.etcd.cluster.action.BackupAction;
-import dev.runbook.etcd.cluster.action.execution.BackupWriter;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.model.BackupTarget;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
@@ -67,7 +68,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
     }
 
     @Override
-    public String write(BackupAction.BackUpSnapshot action, SnapshotStreamSource source)
+    public String write(BackUpSnapshot action, SnapshotStreamSource source)
             throws IOException, NodeUnreachableException, MemberUnreachableException {
         var manifest = writeSnapshot(action.target(), source);
         return formatSummary(manifest)
@@ -143,8 +144,7 @@ public record DefaultBackupWriter(BackupStoreFactory stores, Clock clock, String
      * manifest.
      */
     @Override
-    public String write(BackupAction.BackUpFiles action, HostFileSource source)
-            throws IOException, NodeUnreachableException {
+    public String write(BackUpFiles action, HostFileSource source) throws IOException, NodeUnreachableException {
         var target = action.target();
         var archive = new ByteArrayOutputStream();
         source.stream(archive);

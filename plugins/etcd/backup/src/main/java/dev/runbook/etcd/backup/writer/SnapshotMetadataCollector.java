@@ -2,12 +2,12 @@ package dev.runbook.etcd.backup.writer;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.actions.BackupWriter;
 import dev.runbook.etcd.backup.catalog.BackupContinuity;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.execution.BackupWriter;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberComparison;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import java.io.InterruptedIOException;
 import java.util.List;
@@ -72,7 +72,7 @@ final class SnapshotMetadataCollector implements AutoCloseable {
             EtcdMemberClient.MemberStatusReport status,
             List<EtcdMemberClient.MemberListEntry> members,
             long revision) {
-        var hashKv = status.databaseSize() > ControlPlaneProbe.BestEffortConsistencyProbe.MAX_HASHED_BYTES
+        var hashKv = status.databaseSize() > BestEffortConsistencyProbe.MAX_HASHED_BYTES
                 ? Optional.<BackupManifest.HashKv>empty()
                 : tryQueryMember(source, member -> member.computeHashAt(revision))
                         .filter(hash -> hash.hashRevision() == revision)

@@ -1,10 +1,13 @@
 package dev.runbook.etcd.cluster.availability;
 
+import static dev.runbook.etcd.cluster.facts.ControlPlaneService.API_SERVER;
+import static dev.runbook.etcd.cluster.facts.ControlPlaneService.ETCD;
+
 import dev.runbook.api.action.Action;
 import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.model.PredictedHostState;
-import dev.runbook.etcd.cluster.action.MembershipAction;
 import dev.runbook.etcd.cluster.availability.ServiceState.Status;
+import dev.runbook.etcd.cluster.etcdctl.MembershipAction;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
@@ -158,11 +161,15 @@ public final class ControlPlaneAvailability implements PluginFacts {
         var nextVotingHosts = new HashSet<>(votingHosts);
         int nextVoters = voters;
         for (var action : actions) {
-            if (action instanceof MembershipAction.PromoteLearner && nextVotingHosts.add(host)) {
+            if (!(action instanceof MembershipAction change)) {
+                continue;
+            }
+            var removed = change.findRemovedMemberId();
+            if (change.addsVoter() && nextVotingHosts.add(host)) {
                 nextVoters++;
-            } else if (action instanceof MembershipAction.RemoveMember removal && isVoter(removal.id())) {
+            } else if (removed.isPresent() && isVoter(removed.get())) {
                 nextVoters--;
-                findHostOfMember(removal.id()).ifPresent(nextVotingHosts::remove);
+                findHostOfMember(removed.get()).ifPresent(nextVotingHosts::remove);
             }
         }
         return new ControlPlaneAvailability(facts, nextStates, nextVotingHosts, nextVoters);

@@ -9,6 +9,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
+import dev.runbook.etcd.cluster.model.DowntimeCodes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -23,11 +24,6 @@ import java.util.function.Predicate;
 /** Checks that a step of any type preserves etcd's quorum and at least one API server. */
 public record ControlPlaneAvailabilityCheck(
         ControlPlaneAvailability before, Map<String, PredictedHostState> nodes, Map<String, List<Action>> actions) {
-    /** The warning code for an etcd cluster of one or two members, which loses quorum while a member restarts. */
-    public static final String ETCD_DOWNTIME = "etcd-downtime";
-
-    /** The warning code for the downtime that occurs when a cluster's only API server restarts. */
-    public static final String API_DOWNTIME = "api-downtime";
 
     /** Returns whether the step restarts a healthy member or API server and so must run on one host at a time. */
     public boolean needsRollingRestart() {
@@ -169,7 +165,7 @@ public record ControlPlaneAvailabilityCheck(
         return switch (service) {
             case ETCD ->
                 Problem.onCommandLine(
-                        ETCD_DOWNTIME,
+                        DowntimeCodes.ETCD_DOWNTIME,
                         "downtime: etcd and the Kubernetes API are unavailable during step \"" + name
                                 + "\", because a cluster of "
                                 + (before.countServiceInstances(ETCD) == 1 ? "one member" : "two members")
@@ -177,7 +173,7 @@ public record ControlPlaneAvailabilityCheck(
                         hint);
             case API_SERVER ->
                 Problem.onCommandLine(
-                        API_DOWNTIME,
+                        DowntimeCodes.API_DOWNTIME,
                         "downtime: the Kubernetes API is unavailable during step \"" + name
                                 + "\", because the cluster has only one API server",
                         hint);

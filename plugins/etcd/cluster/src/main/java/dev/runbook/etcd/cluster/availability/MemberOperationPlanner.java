@@ -4,11 +4,10 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.MaintenanceAction;
-import dev.runbook.etcd.cluster.action.MembershipAction;
-import dev.runbook.etcd.cluster.action.MembershipAction.EtcdctlConnection;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
+import dev.runbook.etcd.cluster.etcdctl.CheckWriteLatency;
+import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
+import dev.runbook.etcd.cluster.etcdctl.MoveLeader;
 import dev.runbook.etcd.cluster.facts.EtcdctlHints;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
@@ -18,6 +17,9 @@ import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.LiveEtcdCluster;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.cluster.planning.SuggestedCommands;
+import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
 import dev.runbook.etcd.core.config.startup.BackendQuota;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import java.time.Duration;
@@ -191,7 +193,7 @@ public record MemberOperationPlanner(
                         .map(MemberStatusResult.ClusterMember::id)
                         .filter(id -> !id.equals(status.memberId()))
                         .findFirst()
-                        .map(next -> new MembershipAction.MoveLeader(connection, status.memberId(), next)));
+                        .map(next -> new MoveLeader(connection, status.memberId(), next)));
     }
 
     /** Returns an action that tests a write to etcd, or empty if the database is full or etcdctl is missing. */
@@ -200,7 +202,7 @@ public record MemberOperationPlanner(
         if (connection.isEmpty() || isDatabaseFull()) {
             return Optional.empty();
         }
-        return Optional.of(new MaintenanceAction.CheckWriteLatency(connection.get(), timeout));
+        return Optional.of(new CheckWriteLatency(connection.get(), timeout));
     }
 
     /**
@@ -224,14 +226,13 @@ public record MemberOperationPlanner(
     private void addHealthCheckForMembers(List<MemberFacts> members, ActionListBuilder actions, Duration deadline) {
         var all = members.stream().map(MemberFacts::buildRemoteConnectionConfig).toList();
         if (!isDatabaseFull()
-                && context.cluster().largestDatabaseBytes()
-                        <= ControlPlaneProbe.BestEffortConsistencyProbe.MAX_HASHED_BYTES) {
-            actions.addWaitForProbe(new ControlPlaneProbe.MemberConsistencyProbe(all), deadline);
+                && context.cluster().largestDatabaseBytes() <= BestEffortConsistencyProbe.MAX_HASHED_BYTES) {
+            actions.addWaitForProbe(new MemberConsistencyProbe(all), deadline);
             return;
         }
         var alarms = listToleratedAlarms();
         all.forEach(access -> actions.addWaitForProbe(
-                new ControlPlaneProbe.MemberStateProbe(
+                new MemberStateProbe(
                         access, ExpectedMemberState.anyHealthyMember().withToleratedAlarms(alarms)),
                 deadline));
     }

@@ -5,7 +5,6 @@ import static dev.runbook.etcd.cluster.planning.ControlPlaneComponent.ETCD;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
@@ -20,6 +19,8 @@ import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.probes.MemberRollbackSafetyProbe;
+import dev.runbook.etcd.cluster.probes.MemberVersionProbe;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import java.time.Duration;
 import java.util.List;
@@ -131,7 +132,7 @@ public final class MemberRestart {
                 .map(MemberFacts::buildRemoteConnectionConfig)
                 .toList();
         actions.waitForProbeDuringRollback(
-                new ControlPlaneProbe.MemberRollbackSafetyProbe(
+                new MemberRollbackSafetyProbe(
                         member.access(), others, findConfiguredVersion().toClusterVersion()),
                 deadline);
     }
@@ -146,8 +147,6 @@ public final class MemberRestart {
 
     private WaitForProbeAction createWaitForVersion(EtcdVersion version, ActionExecutionPhase direction) {
         return new WaitForProbeAction(
-                new ControlPlaneProbe.MemberVersionProbe(member.access(), version.toString(), Optional.empty()),
-                deadline,
-                direction);
+                new MemberVersionProbe(member.access(), version.toString(), Optional.empty()), deadline, direction);
     }
 }

@@ -7,12 +7,12 @@ import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ContainerAction.StopContainers;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
+import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
+import dev.runbook.etcd.cluster.containers.StopContainers;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
@@ -22,6 +22,9 @@ import dev.runbook.etcd.cluster.model.ExpectedMemberState;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
+import dev.runbook.etcd.cluster.probes.MemberRollbackSafetyProbe;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
+import dev.runbook.etcd.cluster.probes.MemberVersionProbe;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import java.time.Duration;
 import java.util.List;
@@ -100,9 +103,7 @@ public record MemberWithOutdatedVersion(
         var containers = api.isPresent() ? List.of(ControlPlaneComponent.API_SERVER, ETCD) : List.of(ETCD);
         return MemberConfigChange.withTargetVersion(next, context, member).buildStepPlan((actions, edit) -> {
             actions.waitForProbeDuringRollback(
-                    new ControlPlaneProbe.MemberRollbackSafetyProbe(
-                            member.access(), List.of(), configured.toClusterVersion()),
-                    deadline);
+                    new MemberRollbackSafetyProbe(member.access(), List.of(), configured.toClusterVersion()), deadline);
             switch (member.source()) {
                 case MemberConfigSource.StaticPodSource _ -> {
                     // Restarting the kubelet also resets the back-off of the crashing containers.
@@ -111,18 +112,15 @@ public record MemberWithOutdatedVersion(
                     edit.add();
                     actions.add(new StopContainers(kubelet, containers, GRACE, ActionExecutionPhase.FORWARD));
                     actions.add(new SystemdUnitAction.StartUnit(kubelet));
-                    actions.addWaitForProbe(new ControlPlaneProbe.ContainerRunningProbe(ETCD), deadline);
+                    actions.addWaitForProbe(new ContainerRunningProbe(ETCD), deadline);
                 }
                 case MemberConfigSource.SystemdUnitSource unit ->
                     new SystemdUnitManager(context, unit.unit(), deadline).restartFailedUnit(actions, edit);
             }
             actions.addWaitForProbe(
-                    new ControlPlaneProbe.MemberVersionProbe(
-                            member.access(), next.version().toString(), Optional.empty()),
-                    deadline);
+                    new MemberVersionProbe(member.access(), next.version().toString(), Optional.empty()), deadline);
             actions.addWaitForProbe(
-                    new ControlPlaneProbe.MemberStateProbe(member.access(), ExpectedMemberState.anyHealthyMember()),
-                    deadline);
+                    new MemberStateProbe(member.access(), ExpectedMemberState.anyHealthyMember()), deadline);
             api.ifPresent(server -> actions.addWaitForProbe(
                     server.createReadinessProbe(), context.computeTimeoutForDatabaseSize(Duration.ofMinutes(5))));
         });

@@ -10,7 +10,6 @@ import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction.RestartUnit;
 import dev.runbook.api.action.WaitForProbeAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.components.StaticPodRestart;
@@ -23,6 +22,9 @@ import dev.runbook.etcd.cluster.model.ExpectedMemberState;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.probes.ApiServerRedundancyProbe;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
+import dev.runbook.etcd.cluster.probes.QuorumSafetyProbe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -206,7 +208,7 @@ public final class RollingRestart {
             case ETCD ->
                 context.facts()
                         .member()
-                        .map(own -> new ControlPlaneProbe.QuorumSafetyProbe(
+                        .map(own -> new QuorumSafetyProbe(
                                 own.access(),
                                 others.stream()
                                         .flatMap(host -> host.member().stream())
@@ -215,7 +217,7 @@ public final class RollingRestart {
                                 required));
             case API_SERVER ->
                 ApiServerAddress.of(context.facts())
-                        .map(own -> new ControlPlaneProbe.ApiServerRedundancyProbe(
+                        .map(own -> new ApiServerRedundancyProbe(
                                 own.createReadinessProbe(),
                                 required > 0 ? buildProbesOfOtherApiServers(own, others) : List.of()));
         };
@@ -254,8 +256,7 @@ public final class RollingRestart {
             case ETCD ->
                 context.facts()
                         .member()
-                        .map(member -> new ControlPlaneProbe.MemberStateProbe(
-                                member.access(), buildExpectedHealthyState(direction)));
+                        .map(member -> new MemberStateProbe(member.access(), buildExpectedHealthyState(direction)));
             case API_SERVER ->
                 ApiServerAddress.of(context.facts())
                         .<Probe>map(ApiServerAddress::createReadinessProbe)

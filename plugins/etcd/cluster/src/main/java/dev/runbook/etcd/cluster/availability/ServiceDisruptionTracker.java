@@ -6,10 +6,13 @@ import dev.runbook.api.action.PathPrediction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.availability.ServiceState.Status;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.probes.ApiServerRedundancyProbe;
+import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
+import dev.runbook.etcd.cluster.probes.QuorumSafetyProbe;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -114,8 +117,8 @@ public record ServiceDisruptionTracker(
 
         private void updateStateAfterProbe(Probe probe) {
             isRestartDeclared |= switch (service) {
-                case ETCD -> probe instanceof ControlPlaneProbe.QuorumSafetyProbe;
-                case API_SERVER -> probe instanceof ControlPlaneProbe.ApiServerRedundancyProbe;
+                case ETCD -> probe instanceof QuorumSafetyProbe;
+                case API_SERVER -> probe instanceof ApiServerRedundancyProbe;
             };
             if (isHealthCheckProbe(probe) && status != Status.STOPPED) {
                 awaitsHealth = true;
@@ -126,8 +129,8 @@ public record ServiceDisruptionTracker(
         private boolean isHealthCheckProbe(Probe probe) {
             return switch (service) {
                 case ETCD ->
-                    probe instanceof ControlPlaneProbe.MemberConsistencyProbe
-                            || (probe instanceof ControlPlaneProbe.MemberStateProbe check
+                    probe instanceof MemberConsistencyProbe
+                            || (probe instanceof MemberStateProbe check
                                     && host.member()
                                             .filter(own -> check.access().equals(own.access())
                                                     || check.access().equals(own.buildRemoteConnectionConfig()))

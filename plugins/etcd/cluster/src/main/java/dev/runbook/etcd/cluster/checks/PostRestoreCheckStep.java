@@ -12,7 +12,6 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.Precondition;
 import dev.runbook.api.step.StepConditions.StepCategory;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.components.LeaderLeases;
 import dev.runbook.etcd.cluster.components.StaticPodRestart;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
@@ -23,6 +22,7 @@ import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import dev.runbook.etcd.cluster.probes.LeaseRenewalProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +106,7 @@ public final class PostRestoreCheckStep extends ControlPlaneStep<PostRestoreChec
                 .map(RestoredMemberSpec::revision)
                 .or(() -> context.cluster().highestRevision().stream().boxed().findFirst())
                 .map(since -> new WaitForProbeAction(
-                        new ControlPlaneProbe.LeaseRenewalProbe(
+                        new LeaseRenewalProbe(
                                 member.access(),
                                 since,
                                 Optional.of(LeaderLeases.findComponents(context.cluster()))

@@ -8,12 +8,12 @@ import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.components.LeaderLeases;
 import dev.runbook.etcd.cluster.facts.CertificateFile;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import dev.runbook.etcd.cluster.probes.KubeletHeartbeatProbe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,12 +73,12 @@ public final class VerifyKubeletsStep extends ControlPlaneStep<VerifyKubeletsSte
         var actions = new ArrayList<Action>();
         if (!repaired.isEmpty()) {
             actions.add(new WaitForProbeAction(
-                    new ControlPlaneProbe.KubeletHeartbeatProbe(access, since, repaired, prefix),
+                    new KubeletHeartbeatProbe(access, since, repaired, prefix),
                     context.timeoutOrDefault(Duration.ofMinutes(3)),
                     FORWARD));
         }
         actions.add(new WaitForProbeAction(
-                new ControlPlaneProbe.KubeletHeartbeatProbe(access, since, List.of(), prefix),
+                new KubeletHeartbeatProbe(access, since, List.of(), prefix),
                 context.timeoutOrDefault(REPORT_AFTER),
                 FORWARD));
         return PlannedActions.of(actions);

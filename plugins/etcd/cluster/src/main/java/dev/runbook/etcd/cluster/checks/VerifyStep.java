@@ -16,7 +16,6 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.engine.jinja.JinjaCondition;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
@@ -32,6 +31,13 @@ import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.cluster.planning.SuggestedCommands;
+import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.KeyExistenceProbe;
+import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
+import dev.runbook.etcd.cluster.probes.MemberVersionProbe;
+import dev.runbook.etcd.cluster.probes.MemberWritableProbe;
+import dev.runbook.etcd.cluster.probes.MetricThresholdProbe;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.etcd.core.metrics.EtcdMetric;
 import java.time.Duration;
@@ -207,21 +213,15 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                         "limit this step to hosts that run an etcd member");
             }
             member.ifPresent(from -> {
-                parameters
-                        .present()
-                        .forEach(key ->
-                                addWaitAction(new ControlPlaneProbe.KeyExistenceProbe(from.access(), key, true)));
-                parameters
-                        .absent()
-                        .forEach(key ->
-                                addWaitAction(new ControlPlaneProbe.KeyExistenceProbe(from.access(), key, false)));
+                parameters.present().forEach(key -> addWaitAction(new KeyExistenceProbe(from.access(), key, true)));
+                parameters.absent().forEach(key -> addWaitAction(new KeyExistenceProbe(from.access(), key, false)));
             });
             if (readsMetrics) {
                 actions.add(buildMetricThresholdCheck(member.orElseThrow(), parameters.metrics()));
             }
             member.filter(this::shouldVerifyWrites)
-                    .ifPresent(found -> addWaitAction(
-                            new ControlPlaneProbe.MemberWritableProbe(found.access(), findToleratedAlarms(found))));
+                    .ifPresent(found ->
+                            addWaitAction(new MemberWritableProbe(found.access(), findToleratedAlarms(found))));
             if (member.isEmpty() && needsMember()) {
                 return context.reportMissingComponent("no etcd member is configured on this host");
             }
@@ -375,8 +375,7 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                     .filter(status -> !status.alarms().isEmpty())
                     .ifPresent(status -> warnings.add(
                             createAlarmWarning(status.alarms().stream().sorted().toList())));
-            addWaitAction(new ControlPlaneProbe.BestEffortConsistencyProbe(
-                    collectMemberConnectionConfigs(compared), Optional.of(true)));
+            addWaitAction(new BestEffortConsistencyProbe(collectMemberConnectionConfigs(compared), Optional.of(true)));
         }
 
         private static Problem createAlarmWarning(List<String> alarms) {
@@ -405,7 +404,7 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                         ? Optional.of(
                                 new HashAtRevision(spec.revision(), spec.hash().getAsLong()))
                         : Optional.<HashAtRevision>empty();
-                addWaitAction(new ControlPlaneProbe.MemberStateProbe(
+                addWaitAction(new MemberStateProbe(
                         member.access(),
                         new ExpectedMemberState(
                                         Optional.of(spec.memberId()),
@@ -421,7 +420,7 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                             + EtcdctlHints.formatCommand(context.facts(), "alarm disarm"));
                 }
             } else {
-                addWaitAction(new ControlPlaneProbe.MemberStateProbe(
+                addWaitAction(new MemberStateProbe(
                         member.access(),
                         computeExpectedState(member).withToleratedAlarms(findToleratedAlarms(member))));
             }
@@ -433,9 +432,8 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
                         restored.filter(spec -> spec.hash().isEmpty()).isPresent();
                 addWaitAction(
                         parameters.hashKv() || unpredicted
-                                ? new ControlPlaneProbe.MemberConsistencyProbe(
-                                        collectMemberConnectionConfigs(configured))
-                                : ControlPlaneProbe.createConsistencyProbe(
+                                ? new MemberConsistencyProbe(collectMemberConnectionConfigs(configured))
+                                : MemberConsistencyProbe.createConsistencyProbe(
                                         collectMemberConnectionConfigs(configured), context.largestDatabaseBytes()));
             }
         }
@@ -475,11 +473,11 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
         }
 
         private static Action buildMetricThresholdCheck(MemberFacts member, List<VerifyStep.Limit> limits) {
-            var probe = new ControlPlaneProbe.MetricThresholdProbe(
+            var probe = new MetricThresholdProbe(
                     member.access(),
                     member.findMetricsConnectionConfig(),
                     limits.stream()
-                            .map(limit -> new ControlPlaneProbe.MetricThreshold(limit.condition(), limit.warn()))
+                            .map(limit -> new MetricThresholdProbe.MetricThreshold(limit.condition(), limit.warn()))
                             .toList());
             return new WaitForProbeAction(probe, METRICS_TIMEOUT, ActionExecutionPhase.FORWARD);
         }
@@ -489,8 +487,8 @@ public final class VerifyStep extends ControlPlaneStep<VerifyStep.Parameters> {
             boolean allReachable =
                     context.cluster().findUnreachableInGroup("etcd").isEmpty();
             var clusterVersion = EtcdVersion.find(version).map(EtcdVersion::toClusterVersion);
-            addWaitAction(new ControlPlaneProbe.MemberVersionProbe(
-                    member.access(), version, allReachable ? clusterVersion : Optional.empty()));
+            addWaitAction(
+                    new MemberVersionProbe(member.access(), version, allReachable ? clusterVersion : Optional.empty()));
         }
     }
 }

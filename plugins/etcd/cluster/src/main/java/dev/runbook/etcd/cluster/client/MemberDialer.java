@@ -1,16 +1,22 @@
 package dev.runbook.etcd.cluster.client;
 
+import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.transport.shell.HostService;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.core.client.DatabaseFile;
+import dev.runbook.etcd.core.client.EtcdClientException;
 import dev.runbook.etcd.core.client.SnapshotProgressListener;
 import dev.runbook.etcd.core.client.SnapshotTransferResult;
+import dev.runbook.etcd.core.client.TlsMaterial;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Optional;
+import javax.net.ssl.KeyManager;
 
 /** Connects to an etcd member through an address that is reachable from the local machine. */
 public interface MemberDialer extends HostService.Factory {
@@ -47,5 +53,21 @@ public interface MemberDialer extends HostService.Factory {
     /** The PEM-encoded certificates and key read from the host. The CA certificate is empty if none is configured. */
     record TlsCredentials(Optional<String> caCertificate, Optional<ClientIdentity> identity) {}
 
-    record ClientIdentity(String certificate, SensitiveString key) {}
+    record ClientIdentity(String certificate, SensitiveString key) {
+
+        public KeyManager createKeyManager() throws GeneralSecurityException {
+            try {
+                return TlsMaterial.createKeyManager(
+                        certificate.getBytes(StandardCharsets.US_ASCII),
+                        key.reveal().getBytes(StandardCharsets.US_ASCII));
+            } catch (EtcdClientException unusable) {
+                throw new GeneralSecurityException(unusable.getMessage(), unusable);
+            }
+        }
+    }
+
+    /** Returns the time allowed for streaming a snapshot of a database of the given size. */
+    static Duration computeSnapshotTimeout(long databaseBytes) {
+        return Duration.ofSeconds(600 + databaseBytes / TransferAction.SLOWEST_BYTES_PER_SECOND);
+    }
 }

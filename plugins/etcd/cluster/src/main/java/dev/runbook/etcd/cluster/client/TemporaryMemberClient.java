@@ -1,9 +1,10 @@
 package dev.runbook.etcd.cluster.client;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.ShellScript;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
-import dev.runbook.etcd.cluster.shell.ControlPlaneScript;
+import dev.runbook.etcd.cluster.shell.EtcdToolScript;
 import dev.runbook.etcd.core.client.KeyEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ import tools.jackson.databind.json.JsonMapper;
  * and only the owner of its directory can reach its socket. Supports the queries that verify a restore.
  */
 record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig access) implements EtcdMemberClient {
+    private static final ShellScript SCRIPT =
+            ShellScript.of(TemporaryMemberClient.class, "temporary-member.sh").requiring(EtcdToolScript.SCRIPT);
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Longer than the limit in {@code rb_query_temporary_member}, so that the host reports a timeout first. */
@@ -148,7 +151,6 @@ record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig access) 
 
     private <T> T query(List<String> arguments, Function<JsonNode, T> parser) throws MemberUnreachableException {
         var call = new ArrayList<>(List.of(
-                "rb_query_temporary_member",
                 access.host(),
                 "--endpoints=" + access.url(),
                 "--dial-timeout=10s",
@@ -156,7 +158,7 @@ record TemporaryMemberClient(RemoteShellNode node, EtcdConnectionConfig access) 
                 "--write-out=json"));
         call.addAll(arguments);
         try {
-            var result = node.pollWithShellCall(ControlPlaneScript.toCall(call), TIMEOUT);
+            var result = node.pollWithShellCall(SCRIPT.call("rb_query_temporary_member", call), TIMEOUT);
             if (result.status() != 0) {
                 throw new MemberUnreachableException(access.url() + ": " + result.describeFailure());
             }

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.client;
 
+import dev.runbook.api.action.HostConnection;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.transport.shell.HostService;
@@ -32,6 +33,11 @@ public final class TunnelledMemberConnector implements MemberConnector, HostServ
     TunnelledMemberConnector(RemoteShellNode node, MemberDialer dialer) {
         this.node = node;
         this.dialer = dialer;
+    }
+
+    /** Returns the connector of a real host. */
+    public static TunnelledMemberConnector of(HostConnection host) {
+        return host.service(TunnelledMemberConnector.class);
     }
 
     /** Returns the host through which the members are reached. */

@@ -2,10 +2,10 @@ package dev.runbook.etcd.cluster.components;
 
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.model.UrlHostFormatter;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.probes.AuthenticatedApiRequestProbe;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -54,9 +54,7 @@ public record ApiServerAddress(
      */
     public List<Probe> createStartupProbes() {
         return Stream.<Probe>concat(
-                        identity.stream()
-                                .map(own -> new ControlPlaneProbe.AuthenticatedApiRequestProbe(
-                                        createReadinessProbe(), own)),
+                        identity.stream().map(own -> new AuthenticatedApiRequestProbe(createReadinessProbe(), own)),
                         Stream.of(createReadinessProbe()))
                 .toList();
     }

@@ -1,6 +1,6 @@
 package dev.runbook.etcd.cluster.components;
 
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
@@ -10,6 +10,7 @@ import dev.runbook.etcd.cluster.model.ExpectedMemberState;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -51,7 +52,7 @@ public final class ServiceRestartChecks {
                 .filter(need -> components.isEmpty() || components.contains(need.component()))
                 .toList();
         if (!needs.isEmpty()) {
-            actions.addWaitForProbe(new ControlPlaneProbe.StartupRequirementsProbe(needs), PREREQUISITES_TIMEOUT);
+            actions.addWaitForProbe(new StartupRequirementsProbe(needs), PREREQUISITES_TIMEOUT);
         }
     }
 
@@ -97,7 +98,7 @@ public final class ServiceRestartChecks {
             boolean settled = status.alarms().isEmpty()
                     && status.members().stream().noneMatch(MemberStatusResult.ClusterMember::learner);
             actions.waitForProbeDuringRollback(
-                    new ControlPlaneProbe.MemberStateProbe(member.access(), buildUnchangedMemberState(status, settled)),
+                    new MemberStateProbe(member.access(), buildUnchangedMemberState(status, settled)),
                     context.computeTimeoutForDatabaseSize(Duration.ofMinutes(2)));
         }
     }

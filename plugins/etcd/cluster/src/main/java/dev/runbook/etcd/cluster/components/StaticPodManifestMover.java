@@ -2,8 +2,10 @@ package dev.runbook.etcd.cluster.components;
 
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.FileAction;
-import dev.runbook.etcd.cluster.action.ContainerAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
+import dev.runbook.etcd.cluster.containers.ContainerStoppedProbe;
+import dev.runbook.etcd.cluster.containers.StopContainers;
+import dev.runbook.etcd.cluster.containers.TerminateContainers;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
@@ -84,7 +86,7 @@ public record StaticPodManifestMover(
     /** Makes a rollback wait until the static pod's container is running, if it was running before the run. */
     public void awaitRestart(ActionListBuilder actions, String pod) {
         if (context.facts().runsContainer(pod)) {
-            actions.waitForProbeDuringRollback(new ControlPlaneProbe.ContainerRunningProbe(pod), deadline);
+            actions.waitForProbeDuringRollback(new ContainerRunningProbe(pod), deadline);
         }
     }
 
@@ -102,7 +104,7 @@ public record StaticPodManifestMover(
             return;
         }
         actions.add(createActionToStopPodsThroughRuntime(pods, ActionExecutionPhase.FORWARD));
-        pods.forEach(pod -> actions.addWaitForProbe(new ControlPlaneProbe.ContainerStoppedProbe(pod), deadline));
+        pods.forEach(pod -> actions.addWaitForProbe(new ContainerStoppedProbe(pod), deadline));
     }
 
     /**
@@ -113,26 +115,22 @@ public record StaticPodManifestMover(
         if (actions.isKubeletRunning()) {
             actions.add(createActionToStopPodsThroughKubelet(pods, ActionExecutionPhase.BACKWARD));
         } else {
-            pods.forEach(pod ->
-                    actions.waitForProbeDuringRollback(new ControlPlaneProbe.ContainerStoppedProbe(pod), deadline));
+            pods.forEach(pod -> actions.waitForProbeDuringRollback(new ContainerStoppedProbe(pod), deadline));
             actions.add(createActionToStopPodsThroughRuntime(pods, ActionExecutionPhase.BACKWARD));
         }
         pods.forEach(pod -> actions.add(new FileAction.MovePath(movedManifestPath(pod), activeManifestPath(pod))));
     }
 
-    private ContainerAction.StopContainers createActionToStopPodsThroughRuntime(
-            List<String> pods, ActionExecutionPhase direction) {
-        return new ContainerAction.StopContainers(
-                ControlPlaneComponent.KUBELET_UNIT, pods, computeGracePeriod(pods), direction);
+    private StopContainers createActionToStopPodsThroughRuntime(List<String> pods, ActionExecutionPhase direction) {
+        return new StopContainers(ControlPlaneComponent.KUBELET_UNIT, pods, computeGracePeriod(pods), direction);
     }
 
-    private ContainerAction.TerminateContainers createActionToStopPodsThroughKubelet(
+    private TerminateContainers createActionToStopPodsThroughKubelet(
             List<String> pods, ActionExecutionPhase direction) {
         var containers = pods.reversed().stream()
-                .map(pod ->
-                        new ContainerAction.TerminateContainers.TerminationTimeout(pod, computeKubeletStopTimeout(pod)))
+                .map(pod -> new TerminateContainers.TerminationTimeout(pod, computeKubeletStopTimeout(pod)))
                 .toList();
-        return new ContainerAction.TerminateContainers(
+        return new TerminateContainers(
                 ControlPlaneComponent.KUBELET_UNIT, containers, computeGracePeriod(pods), direction);
     }
 

@@ -7,8 +7,8 @@ import static dev.runbook.etcd.cluster.planning.ControlPlaneComponent.KUBELET_UN
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
-import dev.runbook.etcd.cluster.action.ContainerAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
+import dev.runbook.etcd.cluster.containers.StopContainers;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import java.time.Duration;
@@ -61,8 +61,8 @@ public record StaticPodRestart(ControlPlaneContext context, List<ContainerStopBa
 
     private static void stopContainersInBatches(
             ActionListBuilder actions, List<ContainerStopBatch> stops, ActionExecutionPhase direction) {
-        stops.forEach(stop -> actions.add(
-                new ContainerAction.StopContainers(KUBELET_UNIT, stop.components(), stop.grace(), direction)));
+        stops.forEach(
+                stop -> actions.add(new StopContainers(KUBELET_UNIT, stop.components(), stop.grace(), direction)));
     }
 
     private Stream<String> streamComponentNames() {
@@ -73,8 +73,8 @@ public record StaticPodRestart(ControlPlaneContext context, List<ContainerStopBa
         streamComponentNames()
                 .filter(component ->
                         direction.appliesToNormalRun() || context.facts().runsContainer(component))
-                .forEach(component -> actions.add(new WaitForProbeAction(
-                        new ControlPlaneProbe.ContainerRunningProbe(component), deadline, direction)));
+                .forEach(component ->
+                        actions.add(new WaitForProbeAction(new ContainerRunningProbe(component), deadline, direction)));
     }
 
     /**
@@ -85,14 +85,13 @@ public record StaticPodRestart(ControlPlaneContext context, List<ContainerStopBa
             ControlPlaneContext context, ActionListBuilder actions, List<String> containers, Duration deadline) {
         containers.stream()
                 .filter(context.facts()::runsContainer)
-                .forEach(container -> actions.waitForProbeDuringRollback(
-                        new ControlPlaneProbe.ContainerRunningProbe(container), deadline));
+                .forEach(container ->
+                        actions.waitForProbeDuringRollback(new ContainerRunningProbe(container), deadline));
         actions.add(new SystemdUnitAction.StopUnit(KUBELET_UNIT));
         stopContainersInBatches(actions, List.of(new ContainerStopBatch(containers, Duration.ofSeconds(10))), FORWARD);
         actions.add(new SystemdUnitAction.StartUnit(KUBELET_UNIT));
         containers.stream()
                 .filter(context.facts()::runsContainer)
-                .forEach(container ->
-                        actions.addWaitForProbe(new ControlPlaneProbe.ContainerRunningProbe(container), deadline));
+                .forEach(container -> actions.addWaitForProbe(new ContainerRunningProbe(container), deadline));
     }
 }

@@ -2,8 +2,8 @@ package dev.runbook.etcd.cluster.configcheck;
 
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.SecretMasker;
-import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
 import dev.runbook.etcd.cluster.configcheck.ConfigurationFault.Certainty;
+import dev.runbook.etcd.cluster.containers.StartupRequirementQuery;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
 import java.time.Instant;
 import java.util.List;
@@ -72,7 +72,7 @@ record ContainerdSettingsReader(ComponentConfiguration configuration, ComponentC
     }
 
     private void checkSandboxImage(ComponentSetting image) {
-        var query = new ControlPlaneQuery.StartupRequirementQuery(
+        var query = new StartupRequirementQuery(
                 new StartupRequirement.RequiredImage(configuration.component(), image.value(), false));
         if (configuration.resources().lookUp(query).orElse(null)
                         instanceof HostQueryResult.RequirementCheckResult(var reason)

@@ -4,7 +4,6 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.transport.Node;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.discovery.MembershipReader.MembershipResult.MembershipReadSuccess;
 import dev.runbook.etcd.cluster.discovery.PeerTraceQuery.TraceKind;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
@@ -14,6 +13,7 @@ import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.PeerUrls;
 import dev.runbook.etcd.cluster.facts.gather.NameLookupQuery;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.core.config.EtcdUrl;
 import dev.runbook.etcd.core.identity.PeerUrl;
 import java.time.Duration;
@@ -109,8 +109,7 @@ record HostObserver(Node node, HostFacts facts) {
                 .toList();
         var references = new ArrayList<MemberReference>();
         for (var address : candidates) {
-            var probe = new ControlPlaneProbe.PeerPortOpenProbe(
-                    address, peerPort(), peerUrl().startsWith("https:"));
+            var probe = new PeerPortOpenProbe(address, peerPort(), peerUrl().startsWith("https:"));
             // A busy member may miss the probe's short timeout once.
             for (int attempt = 0; attempt < 2; attempt++) {
                 if (node.evaluateProbe(probe, PROBE_TIMEOUT) instanceof ProbeResult.ProbeSuccess) {

@@ -9,7 +9,7 @@ import dev.runbook.engine.controller.reports.DowntimeTracker;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.probes.AuthenticatedApiRequestProbe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -150,7 +150,7 @@ public final class ApiDowntimeCalculator implements DowntimeTracker {
                 || !readyHosts.add(host)) {
             return false;
         }
-        boolean served = await.probe() instanceof ControlPlaneProbe.AuthenticatedApiRequestProbe
+        boolean served = await.probe() instanceof AuthenticatedApiRequestProbe
                 && !(result instanceof ActionResult.SuccessResult(var _, var note, var _) && note.isPresent());
         endDescription = Optional.of("API downtime ended when "
                 + (served

@@ -5,8 +5,8 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.controller.reports.DowntimeTracker;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.cluster.probes.AuthenticatedApiRequestProbe;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +76,6 @@ public enum ApiDowntimePhase implements DowntimeTracker.Phase {
     }
 
     static boolean checksApiReadiness(Probe probe) {
-        return probe instanceof ControlPlaneProbe.AuthenticatedApiRequestProbe
-                || probe instanceof Probe.HttpsHealthProbe;
+        return probe instanceof AuthenticatedApiRequestProbe || probe instanceof Probe.HttpsHealthProbe;
     }
 }

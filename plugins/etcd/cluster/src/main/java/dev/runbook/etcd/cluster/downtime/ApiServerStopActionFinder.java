@@ -3,7 +3,7 @@ package dev.runbook.etcd.cluster.downtime;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.SystemdUnitAction;
-import dev.runbook.etcd.cluster.action.ContainerAction;
+import dev.runbook.etcd.cluster.containers.StopContainers;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
@@ -40,7 +40,7 @@ final class ApiServerStopActionFinder {
     }
 
     private static OptionalInt findStopAction(List<Action> actions) {
-        var runtime = findFirstNonRollbackAction(actions, action -> action instanceof ContainerAction.StopContainers);
+        var runtime = findFirstNonRollbackAction(actions, action -> action instanceof StopContainers);
         if (runtime.isPresent()) {
             return runtime;
         }

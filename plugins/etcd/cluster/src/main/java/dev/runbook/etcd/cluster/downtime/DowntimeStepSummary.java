@@ -2,7 +2,7 @@ package dev.runbook.etcd.cluster.downtime;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.step.StepExecutionRole;
-import dev.runbook.etcd.cluster.action.ContainerAction;
+import dev.runbook.etcd.cluster.containers.ContainerAction;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;

@@ -12,9 +12,19 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
-import dev.runbook.etcd.cluster.action.ContainerAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.action.SshTunnelProbe;
+import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
+import dev.runbook.etcd.cluster.containers.StopContainers;
+import dev.runbook.etcd.cluster.containers.TerminateContainers;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
+import dev.runbook.etcd.cluster.probes.ApiServerRedundancyProbe;
+import dev.runbook.etcd.cluster.probes.AuthenticatedApiRequestProbe;
+import dev.runbook.etcd.cluster.probes.KubeletHeartbeatProbe;
+import dev.runbook.etcd.cluster.probes.LeaseRenewalProbe;
+import dev.runbook.etcd.cluster.probes.MemberRollbackSafetyProbe;
+import dev.runbook.etcd.cluster.probes.PeerPortClosedProbe;
+import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
+import dev.runbook.etcd.cluster.probes.QuorumSafetyProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -92,10 +102,9 @@ final class StepDurationEstimator {
                 .map(StepDurationEstimator::estimateForHost)
                 .max(Duration::compareTo)
                 .orElse(Duration.ZERO)
-                .plus(ROLLING_MEMBER_STOP.multipliedBy(
-                        countHostsWithProbeOfType(step, ControlPlaneProbe.PeerPortClosedProbe.class)))
+                .plus(ROLLING_MEMBER_STOP.multipliedBy(countHostsWithProbeOfType(step, PeerPortClosedProbe.class)))
                 .plus(ROLLING_MEMBER_START.multipliedBy(
-                        Math.max(0, countHostsWithProbeOfType(step, ControlPlaneProbe.PeerPortOpenProbe.class) - 1)));
+                        Math.max(0, countHostsWithProbeOfType(step, PeerPortOpenProbe.class) - 1)));
     }
 
     private static long countHostsWithProbeOfType(DowntimeStepSummary step, Class<? extends Probe> probe) {
@@ -124,7 +133,7 @@ final class StepDurationEstimator {
             if (action instanceof WaitForProbeAction await) {
                 var awaited = estimate(await.probe(), kubeletStarts);
                 wait = wait.compareTo(awaited) < 0 ? awaited : wait;
-                if (await.probe() instanceof ControlPlaneProbe.AuthenticatedApiRequestProbe) {
+                if (await.probe() instanceof AuthenticatedApiRequestProbe) {
                     // API downtime ends when this probe succeeds, so later actions do not count.
                     break;
                 }
@@ -137,9 +146,9 @@ final class StepDurationEstimator {
 
     private static Duration estimate(Action action) {
         return switch (action) {
-            case ContainerAction.StopContainers stop ->
+            case StopContainers stop ->
                 stop.containers().contains("kube-apiserver") ? stop.grace().plus(STOP) : STOP;
-            case ContainerAction.TerminateContainers end ->
+            case TerminateContainers end ->
                 end.containers().stream().anyMatch(each -> each.container().equals("kube-apiserver"))
                         ? API_SERVER_STOP_BY_KUBELET
                         : MEMBER_STOP_BY_KUBELET;
@@ -163,40 +172,26 @@ final class StepDurationEstimator {
 
     private static Duration estimate(Probe probe, boolean kubeletStarts) {
         return switch (probe) {
-            case ControlPlaneProbe.ContainerRunningProbe _ -> kubeletStarts ? CONTAINER_START : KUBELET_MANIFEST_SCAN;
+            case ContainerRunningProbe _ -> kubeletStarts ? CONTAINER_START : KUBELET_MANIFEST_SCAN;
             case Probe.SystemdUnitActiveProbe _ -> UNIT_START;
-            case ControlPlaneProbe.AuthenticatedApiRequestProbe _ -> API_SERVER_START;
+            case AuthenticatedApiRequestProbe _ -> API_SERVER_START;
             case Probe.HttpsHealthProbe _ -> API_SERVER_READY;
-            case ControlPlaneProbe.MemberStateProbe _,
-                    ControlPlaneProbe.MemberWritableProbe _,
-                    ControlPlaneProbe.MemberVersionProbe _,
-                    ControlPlaneProbe.MemberConsistencyProbe _,
-                    ControlPlaneProbe.BestEffortConsistencyProbe _,
-                    ControlPlaneProbe.KeyExistenceProbe _,
-                    ControlPlaneProbe.KeyCountProbe _,
-                    ControlPlaneProbe.EncryptionProbe _,
-                    ControlPlaneProbe.MetricThresholdProbe _ -> VERIFICATION;
-            case ControlPlaneProbe.LeaseRenewalProbe _, ControlPlaneProbe.KubeletHeartbeatProbe _ -> LEASE_RENEWAL;
+            case LeaseRenewalProbe _, KubeletHeartbeatProbe _ -> LEASE_RENEWAL;
             // Do not count the time that hosts wait for each other in a rolling start or stop. That time is estimated
             // separately for each host.
-            case ControlPlaneProbe.PeerPortOpenProbe _,
-                    ControlPlaneProbe.PeerPortClosedProbe _,
-                    ControlPlaneProbe.ContainerStoppedProbe _,
-                    Probe.FileUnlockedProbe _,
-                    ControlPlaneProbe.StartupRequirementsProbe _,
+            case PeerPortOpenProbe _,
+                    PeerPortClosedProbe _,
+                    QuorumSafetyProbe _,
+                    ApiServerRedundancyProbe _,
+                    MemberRollbackSafetyProbe _ -> FILE_ACTION;
+            case SshTunnelProbe _ -> VERIFICATION;
+            case Probe.FileUnlockedProbe _,
                     Probe.PathExistsProbe _,
                     Probe.PathAbsentProbe _,
                     Probe.SystemdUnitInactiveProbe _,
                     Probe.SystemdUnitPropertyProbe _,
                     Probe.ExecProbe _,
-                    ControlPlaneProbe.BinaryVersionProbe _,
-                    ControlPlaneProbe.RaftSnapshotVersionProbe _,
-                    ControlPlaneProbe.V2StoreEmptyProbe _,
-                    ControlPlaneProbe.WalV2RequestProbe _,
                     Probe.ProcessLoadedFileProbe _,
-                    ControlPlaneProbe.QuorumSafetyProbe _,
-                    ControlPlaneProbe.ApiServerRedundancyProbe _,
-                    ControlPlaneProbe.MemberRollbackSafetyProbe _,
                     PluginProbe _ -> FILE_ACTION;
         };
     }

@@ -10,14 +10,12 @@ import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
-import dev.runbook.etcd.cluster.action.ReplaceKubeadmConfigAction;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
+import dev.runbook.etcd.cluster.model.MemberDataRestore;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.core.config.MemberConfigException;
 import java.time.Duration;
@@ -73,7 +71,7 @@ public final class KubeadmConfigUpdate {
             for (var host : step.hosts().keySet()) {
                 for (var action : step.actionsOn(host)) {
                     if (action instanceof ReplaceKubeadmConfigAction replace
-                            && runQuery(nodes, host, new ControlPlaneQuery.KubeadmConfigQuery(replace.server()))
+                            && runQuery(nodes, host, new KubeadmConfigQuery(replace.server()))
                                     instanceof HostQueryResult.TextResult(var text)
                             && !text.equals(replace.before())) {
                         return Optional.of(host);
@@ -99,7 +97,7 @@ public final class KubeadmConfigUpdate {
         if (!sans.isEmpty()) {
             settings.add(new KubeadmSetting.ApiServerSans(sans));
         }
-        boolean restores = streamPlannedActions().anyMatch(EtcdDataAction.RestoreSnapshot.class::isInstance);
+        boolean restores = streamPlannedActions().anyMatch(MemberDataRestore.class::isInstance);
         // If a restore also reverts the container images, the kubeadm-config ConfigMap needs no update, because the
         // snapshot already contains the matching version.
         if ((settings.isEmpty() && changes.hostSpecificSettings().isEmpty()) || (restores && changes.changesImage())) {
@@ -141,7 +139,7 @@ public final class KubeadmConfigUpdate {
                 continue;
             }
             var server = address.get().url();
-            var response = runQuery(nodes, host.host(), new ControlPlaneQuery.KubeadmConfigQuery(server));
+            var response = runQuery(nodes, host.host(), new KubeadmConfigQuery(server));
             if (response instanceof HostQueryResult.QueryFailure(var detail)) {
                 reason = "cannot read the kubeadm-config ConfigMap on " + host.host() + ": " + detail;
                 continue;

@@ -6,9 +6,9 @@ import dev.runbook.api.step.StepConditions.Precondition;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.components.LeaderLeases;
+import dev.runbook.etcd.cluster.etcdctl.PutAndDeleteKeys;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
@@ -66,8 +66,8 @@ public final class ReleaseLeaderLeasesStep extends ControlPlaneStep<ReleaseLeade
                 .map(component -> LeaderLeases.getKey(context.cluster(), component))
                 .toList();
         return EtcdctlLocator.find(context.facts(), member)
-                .<StepPlan>map(etcdctl -> PlannedActions.of(
-                        List.of(new EtcdDataAction.PutAndDeleteKeys(etcdctl, member.access(), Map.of(), keys))))
+                .<StepPlan>map(etcdctl ->
+                        PlannedActions.of(List.of(new PutAndDeleteKeys(etcdctl, member.access(), Map.of(), keys))))
                 .orElseGet(() -> PlannedActions.noOp(
                         "the Leases are left to expire, because etcdctl is not available on this host"));
     }

@@ -10,12 +10,12 @@ import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.availability.ControlPlaneAvailability;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.ControlPlaneStepConditions;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
+import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
@@ -112,7 +112,7 @@ public final class StartApiServerStep extends ControlPlaneStep<StartApiServerSte
         if (kubeletStarts) {
             actions.add(new SystemdUnitAction.StartUnit(KUBELET_UNIT));
         }
-        first.forEach(pod -> actions.addWaitForProbe(new ControlPlaneProbe.ContainerRunningProbe(pod), deadline));
+        first.forEach(pod -> actions.addWaitForProbe(new ContainerRunningProbe(pod), deadline));
         if (!rest.isEmpty()) {
             var probes = api.orElseThrow().createStartupProbes();
             var timeout = context.computeTimeoutForDatabaseSize(READY_TIMEOUT);
@@ -125,7 +125,7 @@ public final class StartApiServerStep extends ControlPlaneStep<StartApiServerSte
             if (!waiting.isEmpty()) {
                 mover.moveManifestsBack(actions, waiting);
             }
-            rest.forEach(pod -> actions.addWaitForProbe(new ControlPlaneProbe.ContainerRunningProbe(pod), deadline));
+            rest.forEach(pod -> actions.addWaitForProbe(new ContainerRunningProbe(pod), deadline));
         }
     }
 }

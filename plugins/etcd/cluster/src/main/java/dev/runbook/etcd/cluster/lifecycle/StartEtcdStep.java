@@ -12,10 +12,10 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.Precondition;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.components.ControlPlaneStepConditions;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
 import dev.runbook.etcd.cluster.components.SystemdUnitManager;
+import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
 import dev.runbook.etcd.cluster.datadir.DataDiskChecks;
 import dev.runbook.etcd.cluster.datadir.RestoreDirectoryLayout;
 import dev.runbook.etcd.cluster.facts.MemberConfigSource;
@@ -23,6 +23,7 @@ import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.core.config.startup.EtcdFlags;
 import dev.runbook.etcd.core.identity.PeerUrl;
 import java.time.Duration;
@@ -93,8 +94,8 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
 
     private static List<String> buildPlanNotes(ControlPlaneContext context, ActionListBuilder actions) {
         boolean sequential = actions.toList().stream()
-                .anyMatch(action -> action instanceof WaitForProbeAction await
-                        && await.probe() instanceof ControlPlaneProbe.PeerPortOpenProbe);
+                .anyMatch(action ->
+                        action instanceof WaitForProbeAction await && await.probe() instanceof PeerPortOpenProbe);
         return sequential && createWaitForPreviousMember(context, Duration.ZERO).isPresent()
                 ? List.of("members start one at a time, because the initial corruption check waits up to 7 s for each"
                         + " peer that is also starting")
@@ -126,7 +127,7 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
             actions.add(new SystemdUnitAction.RestartUnit(KUBELET_UNIT, ActionExecutionPhase.BACKWARD));
             mover.moveManifestsBack(actions, pod);
         }
-        actions.addWaitForProbe(new ControlPlaneProbe.ContainerRunningProbe(ETCD), deadline);
+        actions.addWaitForProbe(new ContainerRunningProbe(ETCD), deadline);
         if (sequential) {
             createWaitForLocalMember(context, deadline).ifPresent(actions::add);
         }
@@ -196,7 +197,7 @@ public final class StartEtcdStep extends ControlPlaneStep<StartEtcdStep.Paramete
         return context.cluster().of(hosts.get(index)).member().orElseThrow().peerUrls().stream()
                 .findFirst()
                 .map(PeerUrl::new)
-                .map(url -> new ControlPlaneProbe.PeerPortOpenProbe(url.host(), url.port(), url.usesTls()))
+                .map(url -> new PeerPortOpenProbe(url.host(), url.port(), url.usesTls()))
                 .map(probe -> new WaitForProbeAction(probe, deadline, ActionExecutionPhase.FORWARD));
     }
 }

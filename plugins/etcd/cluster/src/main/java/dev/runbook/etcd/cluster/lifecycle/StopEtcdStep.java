@@ -9,7 +9,6 @@ import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.components.ControlPlaneStepConditions;
 import dev.runbook.etcd.cluster.components.ServiceRestartChecks;
 import dev.runbook.etcd.cluster.components.StaticPodManifestMover;
@@ -23,6 +22,7 @@ import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
+import dev.runbook.etcd.cluster.probes.PeerPortClosedProbe;
 import dev.runbook.etcd.core.identity.PeerUrl;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,7 +128,7 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
                 .findFirst()
                 .map(PeerUrl::new)
                 .map(url -> new WaitForProbeAction(
-                        new ControlPlaneProbe.PeerPortClosedProbe(url.host(), url.port()),
+                        new PeerPortClosedProbe(url.host(), url.port()),
                         deadline.multipliedBy(ownIndex),
                         ActionExecutionPhase.FORWARD));
     }
@@ -156,8 +156,8 @@ public final class StopEtcdStep extends ControlPlaneStep<StopEtcdStep.Parameters
 
     private static List<String> buildPlanNotes(ControlPlaneContext context, List<Action> actions) {
         boolean waits = actions.stream()
-                .anyMatch(action -> action instanceof WaitForProbeAction await
-                        && await.probe() instanceof ControlPlaneProbe.PeerPortClosedProbe);
+                .anyMatch(action ->
+                        action instanceof WaitForProbeAction await && await.probe() instanceof PeerPortClosedProbe);
         return waits
                 ? List.of("members stop one at a time, with the leader ("
                         + computeStopOrder(context).getLast()

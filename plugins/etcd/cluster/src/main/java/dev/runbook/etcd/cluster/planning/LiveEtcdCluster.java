@@ -1,17 +1,13 @@
 package dev.runbook.etcd.cluster.planning;
 
-import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.formats.text.CountFormatter;
-import dev.runbook.etcd.cluster.action.MaintenanceAction;
-import dev.runbook.etcd.cluster.action.MembershipAction;
-import dev.runbook.etcd.cluster.action.MembershipAction.EtcdctlConnection;
+import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ReachableMemberStatus;
-import dev.runbook.etcd.cluster.model.EtcdAlarms;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.core.identity.InitialCluster;
@@ -97,31 +93,6 @@ public record LiveEtcdCluster(
                         member.name(),
                         member.peerUrls().stream().map(PeerUrl::new).toList()));
         return new InitialCluster(urls);
-    }
-
-    /**
-     * Returns the actions that remove members. etcd keeps the NOSPACE alarm of a removed member and continues to reject
-     * writes (etcd issue 14379), so the alarm is disarmed unless another alarm would be disarmed with it.
-     */
-    public List<Action> buildRemoval(List<ClusterMember> removed, EtcdctlConnection connection) {
-        var actions = new ArrayList<Action>();
-        removed.forEach(member ->
-                actions.add(new MembershipAction.RemoveMember(connection, member.id(), formatMemberName(member))));
-        var remaining = members.stream()
-                .filter(member -> !removed.contains(member))
-                .map(ClusterMember::id)
-                .toList();
-        var alarms = serving.values().stream()
-                .flatMap(host -> host.memberStatus().stream())
-                .flatMap(status -> status.alarms().stream())
-                .toList();
-        if (!alarms.isEmpty()
-                && alarms.stream()
-                        .allMatch(alarm ->
-                                EtcdAlarms.isNoSpace(alarm) && !remaining.contains(EtcdAlarms.parseMemberId(alarm)))) {
-            actions.add(new MaintenanceAction.DisarmNoSpaceAlarm(connection));
-        }
-        return actions;
     }
 
     public boolean isServing(ClusterMember member) {

@@ -1,4 +1,4 @@
-/** The shell functions for etcd and the Kubernetes control plane. */
+/** Runs etcdctl, etcdutl and etcd from the shell of a host, either directly or in the etcd image. */
 @NullMarked
 package dev.runbook.etcd.cluster.shell;
 

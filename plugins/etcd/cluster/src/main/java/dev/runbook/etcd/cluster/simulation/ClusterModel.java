@@ -11,7 +11,7 @@ import dev.runbook.engine.runtime.simulator.SimulatedNode;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeState;
 import dev.runbook.engine.runtime.simulator.SimulationModel;
 import dev.runbook.engine.runtime.simulator.Violation;
-import dev.runbook.etcd.cluster.availability.ControlPlaneAvailabilityCheck;
+import dev.runbook.etcd.cluster.model.DowntimeCodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -65,9 +65,9 @@ record ClusterModel(SimulatedCluster cluster, Consumer<SimulatedControlPlane> in
     public List<Violation> findUnplannedDowntime(Plan plan) {
         var warnings = plan.warnings().stream().map(Problem::code).toList();
         return cluster.availabilityTracker().availabilityLosses().stream()
-                .filter(loss -> !warnings.contains(ControlPlaneAvailabilityCheck.ETCD_DOWNTIME)
+                .filter(loss -> !warnings.contains(DowntimeCodes.ETCD_DOWNTIME)
                         && !(loss.kind() == SimulatedAvailabilityTracker.AvailabilityLossType.API
-                                && warnings.contains(ControlPlaneAvailabilityCheck.API_DOWNTIME)))
+                                && warnings.contains(DowntimeCodes.API_DOWNTIME)))
                 .filter(loss -> !plan.steps().get(loss.step()).roles().contains(StepExecutionRole.DECLARES_OUTAGE))
                 .map(loss -> new Violation(
                         "unplanned downtime in " + Violation.formatStep(plan, loss.step()) + ": " + loss.description(),

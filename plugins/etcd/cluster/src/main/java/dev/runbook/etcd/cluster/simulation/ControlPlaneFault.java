@@ -3,7 +3,7 @@ package dev.runbook.etcd.cluster.simulation;
 import dev.runbook.api.action.Action;
 import dev.runbook.engine.runtime.simulator.SimulatedFault;
 import dev.runbook.engine.runtime.simulator.SimulatedNode;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.cluster.model.MemberDataRestore;
 
 /** The faults of etcd and the kubelet that can be injected after a simulated action. */
 public enum ControlPlaneFault implements SimulatedFault.PluginFault {
@@ -37,7 +37,7 @@ public enum ControlPlaneFault implements SimulatedFault.PluginFault {
                 host.cluster().makeMemberUnresponsive(node.name());
             }
             case SILENT_CORRUPTION -> {
-                if (action instanceof EtcdDataAction.RestoreSnapshot restore) {
+                if (action instanceof MemberDataRestore restore) {
                     SimulatedMemberData.tamperWithData(node.fileSystem(), restore.dataDir() + "/member");
                 }
             }

@@ -1,31 +1,17 @@
 package dev.runbook.etcd.cluster.simulation;
 
-import dev.runbook.etcd.cluster.action.AdvanceRaftIndexAction;
-import dev.runbook.etcd.cluster.action.BackupAction;
-import dev.runbook.etcd.cluster.action.ContainerAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneAction;
-import dev.runbook.etcd.cluster.action.EncryptionAction;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
-import dev.runbook.etcd.cluster.action.MaintenanceAction;
-import dev.runbook.etcd.cluster.action.MembershipAction;
-import dev.runbook.etcd.cluster.action.ReplaceKubeadmConfigAction;
-import dev.runbook.etcd.cluster.action.StreamSnapshot;
-import dev.runbook.etcd.cluster.action.TemporaryClusterAction;
-import dev.runbook.etcd.cluster.action.VerifyLogUnchangedAction;
-import dev.runbook.etcd.cluster.action.VerifyReplayAction;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * The durations of control plane operations, in virtual time. The values for the kubelet, its containers and etcdutl
  * were measured on a kubeadm 1.36 cluster with three stacked members (etcd 3.6.8, containerd 1.7, 2 cores).
  */
-final class ControlPlaneLatencies {
+public final class ControlPlaneLatencies {
 
     /** The time that etcdutl takes to restore a small snapshot. */
-    static final Duration RESTORE = Duration.ofMillis(700);
+    public static final Duration RESTORE = Duration.ofMillis(700);
 
-    static final Duration SAVE = Duration.ofMillis(1_400);
+    public static final Duration SAVE = Duration.ofMillis(1_400);
 
     /**
      * The kubelet's grace period between SIGTERM and SIGKILL. An API server uses the entire period, because open
@@ -73,7 +59,7 @@ final class ControlPlaneLatencies {
     static final Duration API_SERVER_READY = Duration.ofMillis(7_600);
 
     /** The time from the start of an etcd systemd unit until the member responds. */
-    static final Duration UNIT_STARTUP = Duration.ofMillis(640);
+    public static final Duration UNIT_STARTUP = Duration.ofMillis(640);
 
     /** The time from a member's start until the member serves peer requests. */
     static final Duration PEER_LISTENER_STARTUP = Duration.ofMillis(900);
@@ -82,28 +68,6 @@ final class ControlPlaneLatencies {
     static final Duration PEER_HASH_TIMEOUT = Duration.ofSeconds(7);
 
     private ControlPlaneLatencies() {}
-
-    /** Returns the duration of the action itself, or empty if the action is as fast as a file operation. */
-    static Optional<Duration> estimateDuration(ControlPlaneAction action) {
-        return switch (action) {
-            case StreamSnapshot _,
-                    EtcdDataAction.SaveSnapshot _,
-                    EtcdDataAction.PutAndDeleteKeys _,
-                    BackupAction _,
-                    AdvanceRaftIndexAction _,
-                    VerifyLogUnchangedAction _,
-                    VerifyReplayAction _,
-                    EncryptionAction _ -> Optional.of(SAVE);
-            case EtcdDataAction.RestoreSnapshot _ -> Optional.of(RESTORE);
-            case TemporaryClusterAction.AwaitTemporaryMembers _ -> Optional.of(UNIT_STARTUP);
-            case ContainerAction _,
-                    MembershipAction _,
-                    MaintenanceAction _,
-                    ReplaceKubeadmConfigAction _,
-                    EtcdDataAction.RemoveRestoredData _,
-                    TemporaryClusterAction _ -> Optional.empty();
-        };
-    }
 
     /**
      * Returns how long a container keeps running after SIGTERM, up to its grace period. For etcd, the time depends on

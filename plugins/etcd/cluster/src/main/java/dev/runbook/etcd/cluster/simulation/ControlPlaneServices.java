@@ -1,5 +1,8 @@
 package dev.runbook.etcd.cluster.simulation;
 
+import static dev.runbook.etcd.cluster.facts.ControlPlaneService.API_SERVER;
+import static dev.runbook.etcd.cluster.facts.ControlPlaneService.ETCD;
+
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.engine.runtime.simulator.SimulatedFileSystem;
 import dev.runbook.engine.runtime.simulator.SimulatedNode;
@@ -15,22 +18,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Starts and stops etcd and the API server on a host. Pods are simulated by {@link SimulatedKubelet}. */
-final class ControlPlaneServices {
-    static final String KUBELET = "kubelet.service";
+public final class ControlPlaneServices {
+    public static final String KUBELET = "kubelet.service";
     static final String ETCD = "etcd.service";
     private static final String API_SERVER = "kube-apiserver.service";
     private static final List<String> RUNTIMES = List.of("containerd.service", "crio.service");
     static final String MANIFESTS = "/etc/kubernetes/manifests";
     /** The simulation event for an etcd member that has finished starting. */
-    static final String MEMBER = "member";
+    public static final String MEMBER = "member";
     /** The simulation event for an etcd member that starts to serve peer requests. */
-    static final String PEERS = "peers";
+    public static final String PEERS = "peers";
     /** The simulation event for an API server that starts to accept authenticated requests. */
-    static final String SERVES = "serves";
+    public static final String SERVES = "serves";
     /** The simulation event for an API server that passes /readyz for the first time. */
-    static final String READY = "ready";
+    public static final String READY = "ready";
     /** The simulation event for an etcd member that has exited after a stop request. */
-    static final String STOPPED = "stopped";
+    public static final String STOPPED = "stopped";
 
     /** Caches parsed pod manifests by content and host, because thousands of scenarios start the same few pods. */
     private static final Map<List<String>, MemberStartOutcome> PODS = new ConcurrentHashMap<>();
@@ -96,7 +99,7 @@ final class ControlPlaneServices {
         manifests.put(component, path);
     }
 
-    String manifestPath(String component) {
+    public String manifestPath(String component) {
         return manifests.getOrDefault(component, MANIFESTS + "/" + component + ".yaml");
     }
 
@@ -268,7 +271,7 @@ final class ControlPlaneServices {
     }
 
     /** Returns whether moving or writing the path would affect the data of a running member. */
-    boolean affectsRunningMember(String path) {
+    public boolean affectsRunningMember(String path) {
         return isEtcdRunning()
                 && Stream.concat(dataDirectory.stream(), walDirectory.stream())
                         .anyMatch(directory -> path.equals(directory)
@@ -277,14 +280,14 @@ final class ControlPlaneServices {
     }
 
     /** Records that an uploaded binary has the version that the run expects. */
-    void recordUploadedBinary(String path, String version) {
+    public void recordUploadedBinary(String path, String version) {
         tree.findContent(path)
                 .ifPresent(text ->
                         EtcdVersion.findEtcd3Version(version).ifPresent(known -> uploadedVersions.put(text, known)));
     }
 
     /** Returns the version of an etcd binary, if known. A simulated binary contains its --version output. */
-    Optional<EtcdVersion> findBinaryVersion(String path) {
+    public Optional<EtcdVersion> findBinaryVersion(String path) {
         return tree.findContent(path)
                 .flatMap(text ->
                         Optional.ofNullable(uploadedVersions.get(text)).or(() -> EtcdVersion.findEtcd3Version(text)));

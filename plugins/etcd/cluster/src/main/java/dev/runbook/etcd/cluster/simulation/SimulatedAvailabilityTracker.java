@@ -51,7 +51,7 @@ public final class SimulatedAvailabilityTracker {
     }
 
     /** Returns false if the host's API server depends on a single etcd member that is stopped or unresponsive. */
-    boolean canReachEtcd(String host) {
+    public boolean canReachEtcd(String host) {
         return !usingLocalMember.contains(host)
                 || (cluster.members().containsKey(host) && !cluster.isMemberUnresponsive(host));
     }

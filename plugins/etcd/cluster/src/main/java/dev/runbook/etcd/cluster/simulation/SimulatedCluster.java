@@ -30,7 +30,7 @@ public final class SimulatedCluster {
     private final String oldCluster;
     private final int size;
     private final Map<String, SimulatedEtcdMember> members = new TreeMap<>();
-    private final Set<String> apiServers = new TreeSet<>();
+    public final Set<String> apiServers = new TreeSet<>();
     private boolean hasApiServers;
     private final Map<String, SimulatedEtcdStore> stores = new TreeMap<>();
     private final Map<String, String> addresses = new TreeMap<>();
@@ -103,6 +103,39 @@ public final class SimulatedCluster {
         return time;
     }
 
+    /**
+     * Returns the virtual time of an event on a host.
+     *
+     * @param event an event of {@link ControlPlaneServices}, or the name of a container for its last start or stop
+     */
+    public Duration getEventTime(String host, String event) {
+        return time.getEventTime(host + "/" + event);
+    }
+
+    /** Returns the virtual time at which all running members have finished starting. */
+    public Duration getLastMemberStartTime() {
+        return members.keySet().stream()
+                .map(host -> getEventTime(host, ControlPlaneServices.MEMBER))
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
+    }
+
+    public SimulatedMembership memberLists() {
+        return memberLists;
+    }
+
+    public SimulatedClusterVersions versions() {
+        return versions;
+    }
+
+    public SimulatedSnapshotCache snapshots() {
+        return snapshots;
+    }
+
+    public TemporaryClusterSimulator temporaryClusters() {
+        return temporaryClusters;
+    }
+
     public SimulatedKubeadmConfig kubeadmConfig() {
         return kubeadmConfig;
     }
@@ -131,7 +164,7 @@ public final class SimulatedCluster {
         return hasApiServers;
     }
 
-    Set<String> apiServers() {
+    public Set<String> apiServers() {
         return Set.copyOf(apiServers);
     }
 
@@ -140,7 +173,7 @@ public final class SimulatedCluster {
         addresses.put(address, host);
     }
 
-    Optional<String> findHostByAddress(String address) {
+    public Optional<String> findHostByAddress(String address) {
         return Optional.ofNullable(addresses.get(address));
     }
 
@@ -149,7 +182,7 @@ public final class SimulatedCluster {
         return stores.values().stream().findFirst();
     }
 
-    void putStore(String memberKey, SimulatedEtcdStore store) {
+    public void putStore(String memberKey, SimulatedEtcdStore store) {
         stores.put(memberKey, store);
     }
 
@@ -197,8 +230,18 @@ public final class SimulatedCluster {
         return memberLists.findMembers(clusterId).orElse(store.members());
     }
 
+    /** Returns the state on which {@link #memberLists} applies a change. The cluster must have a running member. */
+    public SimulatedMembership.ClusterState beginMembershipChange(String clusterId) {
+        var running = members().values().stream()
+                .filter(member -> member.clusterId().equals(clusterId))
+                .collect(Collectors.toMap(SimulatedEtcdMember::memberId, this::getOrCreateStore));
+        var known = findMembers(clusterId, running.values().iterator().next());
+        return new SimulatedMembership.ClusterState(
+                clusterId, memberLists.getOrCreateList(clusterId, known), running.keySet(), time.instant());
+    }
+
     /** Stops the running members that have been removed from the member list. */
-    void stopRemovedMembers() {
+    public void stopRemovedMembers() {
         members.values().removeIf(member -> memberLists.isRemoved(member.clusterId(), member.memberId()));
     }
 
@@ -222,7 +265,7 @@ public final class SimulatedCluster {
     }
 
     /** Makes a member the leader for as long as that member is running. */
-    void setLeader(String clusterId, String memberId) {
+    public void setLeader(String clusterId, String memberId) {
         leadership.setLeader(clusterId, memberId);
     }
 
@@ -261,7 +304,7 @@ public final class SimulatedCluster {
         }
     }
 
-    boolean isMemberUnresponsive(String host) {
+    public boolean isMemberUnresponsive(String host) {
         return hanging.contains(host);
     }
 
@@ -366,12 +409,12 @@ public final class SimulatedCluster {
     }
 
     /** Returns whether any API server is serving. Also returns true if the cluster has no API servers at all. */
-    boolean isApiAvailable() {
+    public boolean isApiAvailable() {
         return !hasApiServers || apiServers.stream().anyMatch(this::isEtcdAvailableTo);
     }
 
     /** Returns whether etcd is available to the API server on the given host. */
-    boolean isEtcdAvailableTo(String host) {
+    public boolean isEtcdAvailableTo(String host) {
         // Assume that an external etcd is available if the run covers only the API server hosts.
         return !hasMembers() || findMembersUsedBy(host).anyMatch(member -> hasQuorum(member.clusterId()));
     }

@@ -18,7 +18,7 @@ import java.util.Set;
  * every voting member runs a later minor version, and decreases only through a downgrade. A member whose minor version
  * is below the cluster version exits at startup.
  */
-final class SimulatedClusterVersions {
+public final class SimulatedClusterVersions {
     private final Map<String, EtcdVersion> running = new HashMap<>();
     private final Map<String, Integer> minors = new HashMap<>();
     private final Set<String> downgrading = new HashSet<>();
@@ -55,7 +55,7 @@ final class SimulatedClusterVersions {
     }
 
     /** Enables a downgrade to the previous minor version, which requires cluster version 3.6 or later. */
-    ActionResult enableDowngrade(String clusterId, String version) {
+    public ActionResult enableDowngrade(String clusterId, String version) {
         if (downgrading.contains(clusterId)) {
             return createUnchangedResult();
         }
@@ -69,7 +69,7 @@ final class SimulatedClusterVersions {
     }
 
     /** Cancels a downgrade, and recomputes the cluster version from the members on the given hosts. */
-    ActionResult cancelDowngrade(String clusterId, Collection<String> hosts) {
+    public ActionResult cancelDowngrade(String clusterId, Collection<String> hosts) {
         if (!downgrading.remove(clusterId)) {
             return createUnchangedResult();
         }

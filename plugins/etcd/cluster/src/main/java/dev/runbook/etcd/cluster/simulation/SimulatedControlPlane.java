@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.simulation;
 
+import static dev.runbook.etcd.cluster.facts.ControlPlaneService.API_SERVER;
 import static java.util.stream.Collectors.joining;
 
 import dev.runbook.api.action.Action;
@@ -14,10 +15,6 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.runtime.simulator.HostModel;
 import dev.runbook.engine.runtime.simulator.SimulatedFileSystem;
 import dev.runbook.engine.runtime.simulator.SimulatedNode;
-import dev.runbook.etcd.cluster.action.ControlPlaneAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
-import dev.runbook.etcd.cluster.action.ControlPlaneSimulation;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberConnector;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
@@ -30,13 +27,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** The etcd member, the kubelet and the control plane components of one simulated host. A host may have none of them. */
-public final class SimulatedControlPlane implements HostModel, ControlPlaneSimulation, MemberConnector {
+public final class SimulatedControlPlane implements HostModel, MemberConnector {
+    private static final String API_SERVER = "kube-apiserver";
+
     final SimulatedNode node;
     final SimulatedFileSystem tree;
     final ControlPlaneServices services;
@@ -48,9 +48,8 @@ public final class SimulatedControlPlane implements HostModel, ControlPlaneSimul
     final List<MemberDataOnDisk> surviving = new ArrayList<>();
 
     private final SimulatedCluster cluster;
-    private final ControlPlaneActionSimulator actions;
-    private final ControlPlaneProbeSimulator probes;
-    private final ControlPlaneQuerySimulator queries;
+    private final SimulatedDataDirectory dataDirectory;
+    private final Set<Integer> restoredInodes = new HashSet<>();
     private long actionNumber;
 
     SimulatedControlPlane(SimulatedNode node, SimulatedCluster cluster) {
@@ -58,9 +57,7 @@ public final class SimulatedControlPlane implements HostModel, ControlPlaneSimul
         this.cluster = cluster;
         this.tree = node.fileSystem();
         this.services = new ControlPlaneServices(node, cluster);
-        this.actions = new ControlPlaneActionSimulator(this);
-        this.probes = new ControlPlaneProbeSimulator(this);
-        this.queries = new ControlPlaneQuerySimulator(this);
+        this.dataDirectory = new SimulatedDataDirectory(this);
     }
 
     public static SimulatedControlPlane of(SimulatedHost host) {
@@ -69,6 +66,47 @@ public final class SimulatedControlPlane implements HostModel, ControlPlaneSimul
 
     public SimulatedCluster cluster() {
         return cluster;
+    }
+
+    public SimulatedNode node() {
+        return node;
+    }
+
+    public SimulatedFileSystem fileSystem() {
+        return tree;
+    }
+
+    public ControlPlaneServices services() {
+        return services;
+    }
+
+    public SimulatedKubelet kubelet() {
+        return services.kubelet;
+    }
+
+    /** Returns the sequence number of the current action. */
+    public long actionNumber() {
+        return actionNumber;
+    }
+
+    /** Returns the modifiable set of the inodes of the directories that snapshot restores have created. */
+    public Set<Integer> restoredInodes() {
+        return restoredInodes;
+    }
+
+    /** Returns the virtual time of an event on this host. See {@link SimulatedCluster#getEventTime}. */
+    public Duration getEventTime(String event) {
+        return cluster.getEventTime(node.name(), event);
+    }
+
+    /** Checks the local API server as /readyz does, which includes checking etcd. */
+    public ProbeResult checkApiServer() {
+        if (!services.containers.contains(API_SERVER) && !node.serviceManager().isRunning(API_SERVER + ".service")) {
+            return new ProbeResult.ProbeFailure("connection refused");
+        }
+        return cluster.isEtcdAvailableTo(node.name())
+                ? new ProbeResult.ProbeSuccess()
+                : new ProbeResult.ProbeFailure("the API server returned 500: etcd is not ready");
     }
 
     /** Returns the names of the running static pod containers. */
@@ -81,7 +119,7 @@ public final class SimulatedControlPlane implements HostModel, ControlPlaneSimul
         services.restartKubelet();
     }
 
-    Optional<String> findMissingPrerequisiteReason(StartupRequirement need) {
+    public Optional<String> findMissingPrerequisiteReason(StartupRequirement need) {
         return Optional.ofNullable(missingPrerequisites.get(need));
     }
 
@@ -91,7 +129,8 @@ public final class SimulatedControlPlane implements HostModel, ControlPlaneSimul
         return createMemberClient(access);
     }
 
-    SimulatedMemberClient createMemberClient(EtcdConnectionConfig access) {
+    /** Returns a client that connects from this host, whether or not the controller can reach the host. */
+    public SimulatedMemberClient createMemberClient(EtcdConnectionConfig access) {
         boolean own = access.host().equals("127.0.0.1") || access.host().equals("localhost");
         var host = own
                 ? node.name()
@@ -99,50 +138,52 @@ public final class SimulatedControlPlane implements HostModel, ControlPlaneSimul
         return new SimulatedMemberClient(cluster, host, access, node.name());
     }
 
-    SimulatedEtcdStore findStore(EtcdConnectionConfig access) throws MemberUnreachableException {
+    public SimulatedEtcdStore findStore(EtcdConnectionConfig access) throws MemberUnreachableException {
         return createMemberClient(access).store();
     }
 
     @Override
-    public ActionResult apply(ControlPlaneAction action) {
-        return actions.apply(action, actionNumber);
-    }
-
-    @Override
-    public ProbeResult check(ControlPlaneProbe probe) {
-        return probes.check(probe);
-    }
-
-    @Override
-    public HostQueryResult answer(ControlPlaneQuery query) {
-        return queries.answer(query);
-    }
-
-    @Override
     public Optional<ActionResult> interceptFetch(TransferAction.FetchFile fetch) {
-        return actions.fetchMemberData(fetch);
+        return dataDirectory.fetchMemberData(fetch);
     }
 
     @Override
     public Optional<ProbeResult> interceptProbe(Probe probe) {
-        return probes.intercept(probe);
+        if (probe instanceof Probe.FileUnlockedProbe && services.isEtcdRunning()) {
+            return Optional.of(new ProbeResult.ProbeFailure("the file is locked by a process"));
+        }
+        // An unhealthy etcd member never notifies systemd that it is ready.
+        if (probe instanceof Probe.SystemdUnitActiveProbe(var unit)
+                && unit.equals(services.etcdUnit)
+                && cluster.isMemberUnresponsive(node.name())) {
+            return Optional.of(new ProbeResult.ProbeFailure("the unit is inactive"));
+        }
+        if (probe instanceof Probe.ProcessLoadedFileProbe(var program, var _, var _)
+                && services.containers.contains(program)) {
+            return Optional.of(new ProbeResult.ProbeSuccess());
+        }
+        return probe instanceof Probe.HttpsHealthProbe ? Optional.of(checkApiServer()) : Optional.empty();
     }
 
     @Override
     public Optional<HostQueryResult> interceptQuery(HostQuery query) {
-        return queries.intercept(query);
+        return dataDirectory.intercept(query);
     }
 
     @Override
     public Optional<Duration> estimateDuration(Action action) {
-        return action instanceof ControlPlaneAction own
-                ? ControlPlaneLatencies.estimateDuration(own)
-                : Optional.empty();
+        return action instanceof TimedAction timed ? Optional.of(timed.simulatedDuration()) : Optional.empty();
     }
 
     @Override
     public Duration computeEarliestSuccessTime(Probe probe) {
-        return probes.computeEarliestSuccessTime(probe);
+        if (probe instanceof TimedProbe timed) {
+            return timed.computeEarliestSuccessTime(this);
+        }
+        if (probe instanceof Probe.HttpsHealthProbe) {
+            return getEventTime(ControlPlaneServices.READY);
+        }
+        return probe instanceof Probe.FileUnlockedProbe ? getEventTime(ControlPlaneServices.STOPPED) : Duration.ZERO;
     }
 
     @Override

@@ -4,7 +4,7 @@ package dev.runbook.etcd.cluster.simulation;
 public record SimulatedEtcdMember(String memberId, String clusterId, boolean intact) {
     static final String DAMAGED = "!";
 
-    static SimulatedEtcdMember of(String text) {
+    public static SimulatedEtcdMember of(String text) {
         int at = text.indexOf('@');
         boolean intact = !text.endsWith(DAMAGED);
         return new SimulatedEtcdMember(

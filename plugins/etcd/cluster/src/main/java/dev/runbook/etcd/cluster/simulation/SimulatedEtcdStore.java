@@ -18,13 +18,13 @@ import java.util.zip.CRC32C;
  * @param members the member list as this member knows it
  * @param alarms the active alarms, in the form {@code NOSPACE 8e9e05c52164694d}
  */
-record SimulatedEtcdStore(
+public record SimulatedEtcdStore(
         String version,
         List<EtcdMemberClient.MemberListEntry> members,
         List<String> alarms,
         InitialData origin,
         List<PutOperation> writes) {
-    SimulatedEtcdStore {
+    public SimulatedEtcdStore {
         members = List.copyOf(members);
         alarms = List.copyOf(alarms);
         writes = List.copyOf(writes);
@@ -34,7 +34,7 @@ record SimulatedEtcdStore(
      * The initial revision and HashKV of a simulated etcd store. Includes the source snapshot if the store was restored
      * from one.
      */
-    record InitialData(long revision, long hash, Optional<SimulatedSnapshotCache.LoadedSnapshot> snapshot) {}
+    public record InitialData(long revision, long hash, Optional<SimulatedSnapshotCache.LoadedSnapshot> snapshot) {}
 
     /** Creates a store that has no keys and starts at the given revision. */
     static SimulatedEtcdStore createEmpty(
@@ -43,7 +43,7 @@ record SimulatedEtcdStore(
                 version, members, List.of(), new InitialData(revision, 0, Optional.empty()), List.of());
     }
 
-    record PutOperation(long revision, String key, String value) {}
+    public record PutOperation(long revision, String key, String value) {}
 
     SimulatedEtcdStore withVersion(String newVersion) {
         return new SimulatedEtcdStore(newVersion, members, alarms, origin, writes);

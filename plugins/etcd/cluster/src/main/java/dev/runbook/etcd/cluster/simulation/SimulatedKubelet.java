@@ -1,14 +1,11 @@
 package dev.runbook.etcd.cluster.simulation;
 
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createSuccessResult;
-import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createUnchangedResult;
+import static dev.runbook.etcd.cluster.facts.ControlPlaneService.API_SERVER;
+import static dev.runbook.etcd.cluster.facts.ControlPlaneService.ETCD;
 
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.simulator.SimulatedFileSystem;
 import dev.runbook.engine.runtime.simulator.SimulatedNode;
 import dev.runbook.engine.runtime.simulator.SimulatedServiceManager;
-import dev.runbook.etcd.cluster.action.ContainerAction;
-import dev.runbook.etcd.cluster.action.ContainerAction.TerminateContainers.TerminationTimeout;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +17,7 @@ import java.util.Optional;
  * and containers keep running when the kubelet stops. The kubelet starts existing pods at startup and new pods at its
  * next directory scan. After a restart, the kubelet does not remove any pod until it has reached an API server.
  */
-final class SimulatedKubelet {
+public final class SimulatedKubelet {
     private static final String ETCD = "etcd";
     private static final String API_SERVER = "kube-apiserver";
     private static final List<String> PODS = List.of(ETCD, API_SERVER, "kube-controller-manager", "kube-scheduler");
@@ -87,7 +84,7 @@ final class SimulatedKubelet {
     }
 
     /** Reconciles the pods with their manifests, as the kubelet does at its next periodic scan. */
-    void syncPods() {
+    public void syncPods() {
         var age = systemd.now().minus(started).toMillis();
         var period = ControlPlaneLatencies.KUBELET_SCAN.toMillis();
         scanManifests(Duration.ofMillis(period - age % period));
@@ -155,7 +152,7 @@ final class SimulatedKubelet {
     }
 
     /** Stops the containers in parallel and returns the time until the last container exits. */
-    private Duration stopPodsThroughContainerRuntime(List<String> pods, Duration grace) {
+    public Duration stopPodsThroughContainerRuntime(List<String> pods, Duration grace) {
         return pods.stream()
                 .map(pod -> services.containers.contains(pod)
                         ? stopContainer(pod, ControlPlaneLatencies.RUNTIME_STOP_OVERHEAD, grace)
@@ -175,48 +172,8 @@ final class SimulatedKubelet {
     }
 
     /** Returns how long a stopping container will keep running. */
-    private Duration computeRemainingShutdownTime(String pod) {
+    public Duration computeRemainingShutdownTime(String pod) {
         var remaining = cluster.virtualClock().getEventTime(host + "/" + pod).minus(systemd.now());
         return remaining.isNegative() || services.containers.contains(pod) ? Duration.ZERO : remaining;
-    }
-
-    /** Stops the kubelet and then its containers. If {@code partial} is true, stops only the kubelet. */
-    ActionResult stopContainers(ContainerAction.StopContainers stop, boolean partial) {
-        boolean ran = !(systemd.stop(stop.kubelet()) instanceof ActionResult.UnchangedResult);
-        var duration = partial ? Duration.ZERO : stopPodsThroughContainerRuntime(stop.containers(), stop.grace());
-        systemd.advanceTime(duration);
-        return ran || duration.isPositive() ? createSuccessResult() : createUnchangedResult();
-    }
-
-    /**
-     * Waits for the kubelet to stop the containers. After the timeout, stops the remaining containers through the
-     * container runtime. If {@code partial} is true, stops only the kubelet.
-     */
-    ActionResult terminateContainers(ContainerAction.TerminateContainers action, boolean partial) {
-        syncPods();
-        var names =
-                action.containers().stream().map(TerminationTimeout::container).toList();
-        if (names.stream().noneMatch(services.containers::contains)) {
-            var remaining = names.stream()
-                    .map(this::computeRemainingShutdownTime)
-                    .max(Duration::compareTo)
-                    .orElse(Duration.ZERO);
-            systemd.advanceTime(remaining);
-            return systemd.start(action.kubelet()) instanceof ActionResult.UnchangedResult && remaining.isZero()
-                    ? createUnchangedResult()
-                    : createSuccessResult();
-        }
-        var timeout = action.containers().stream()
-                .filter(each -> services.containers.contains(each.container()))
-                .map(TerminationTimeout::timeout)
-                .min(Duration::compareTo)
-                .orElse(Duration.ZERO);
-        systemd.advanceTime(timeout);
-        systemd.stop(action.kubelet());
-        if (!partial) {
-            systemd.advanceTime(stopPodsThroughContainerRuntime(names, action.grace()));
-            systemd.start(action.kubelet());
-        }
-        return createSuccessResult();
     }
 }

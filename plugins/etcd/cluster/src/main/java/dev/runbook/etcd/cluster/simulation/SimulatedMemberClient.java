@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** An etcd client for the member on a simulated host. Each call sees the member's current state. */
-record SimulatedMemberClient(SimulatedCluster cluster, String host, EtcdConnectionConfig access, String viaNode)
+public record SimulatedMemberClient(SimulatedCluster cluster, String host, EtcdConnectionConfig access, String viaNode)
         implements EtcdMemberClient {
 
     private SimulatedEtcdMember requireRunningMember() throws MemberUnreachableException {
@@ -74,8 +74,8 @@ record SimulatedMemberClient(SimulatedCluster cluster, String host, EtcdConnecti
                     store.revision(),
                     2,
                     store.revision(),
-                    ControlPlaneQuerySimulator.DATABASE_BYTES,
-                    ControlPlaneQuerySimulator.DATABASE_BYTES,
+                    SimulatedDataDirectory.DATABASE_BYTES,
+                    SimulatedDataDirectory.DATABASE_BYTES,
                     learner);
         }
     }
@@ -187,7 +187,7 @@ record SimulatedMemberClient(SimulatedCluster cluster, String host, EtcdConnecti
                 etcd_server_proposals_pending 0
                 etcd_cluster_version{cluster_version="%2$s"} 1
                 """.formatted(
-                    ControlPlaneQuerySimulator.DATABASE_BYTES,
+                    SimulatedDataDirectory.DATABASE_BYTES,
                     findClusterVersion(),
                     findLeader().equals(Optional.of(requireRunningMember().memberId())) ? 1 : 0,
                     cluster.members().size() - 1);

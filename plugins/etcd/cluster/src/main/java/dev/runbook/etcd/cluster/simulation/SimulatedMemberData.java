@@ -7,7 +7,6 @@ import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.create
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.engine.runtime.simulator.SimulatedFileSystem;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
 import java.util.Optional;
 
 /** Represents a member's data as a simulated directory whose content ends with a colon and the member's identity. */
@@ -19,11 +18,9 @@ public final class SimulatedMemberData {
      */
     private static final String UNSTARTABLE = "?";
 
-    static final String RESTORE_MARKER_SUFFIX = ".restored";
-
     private SimulatedMemberData() {}
 
-    static boolean isMemberData(SimulatedFileSystem.FileEntry entry) {
+    public static boolean isMemberData(SimulatedFileSystem.FileEntry entry) {
         return entry.isDirectory() && entry.content().contains("@");
     }
 
@@ -43,40 +40,16 @@ public final class SimulatedMemberData {
         return content.filter(text -> text.endsWith(UNSTARTABLE)).isPresent();
     }
 
-    /** Creates the restored data directory of the member {@code memberId@clusterId}. */
-    static ActionResult createRestoredData(
-            SimulatedFileSystem tree, EtcdDataAction.RestoreSnapshot restore, String memberKey, boolean partial) {
-        var data = restore.dataDir();
-        if (partial) {
-            tree.putEntry(data + ".part", SimulatedFileSystem.DIRECTORY, restore.attributes());
-            return createSuccessResult();
+    /** Copies a member's data. The copy has the same identity and content as the original. */
+    public static ActionResult copyMemberData(SimulatedFileSystem tree, String from, String to) {
+        var member = tree.findEntry(from + "/member").filter(SimulatedMemberData::isMemberData);
+        if (member.isEmpty()) {
+            return createPreconditionFailedResult(from + " contains no member data");
         }
-        tree.putEntry(data, SimulatedFileSystem.DIRECTORY, restore.attributes());
-        tree.putEntry(data + "/member", SimulatedFileSystem.DIRECTORY + ":" + memberKey, restore.attributes());
-        restore.walDir()
-                .ifPresent(wal ->
-                        tree.putEntry(wal, SimulatedFileSystem.DIRECTORY + ":" + memberKey, restore.attributes()));
-        tree.putEntry(data + RESTORE_MARKER_SUFFIX, restore.member().token(), PathAttributes.PRIVATE_FILE);
+        if (tree.exists(to)) {
+            return createUnchangedResult();
+        }
+        tree.createEntry(to, member.get().content(), PathAttributes.PRIVATE_DIRECTORY);
         return createSuccessResult();
-    }
-
-    /**
-     * Checks the preconditions of a snapshot restore. Returns empty if the restore can proceed. Otherwise, returns a
-     * result that says the restore was rejected or was already done.
-     */
-    static Optional<ActionResult> checkRestorePreconditions(
-            SimulatedFileSystem tree, EtcdDataAction.RestoreSnapshot restore) {
-        var data = restore.dataDir();
-        if (tree.exists(data)) {
-            return Optional.of(
-                    tree.findContent(data + RESTORE_MARKER_SUFFIX)
-                                    .equals(Optional.of(restore.member().token()))
-                            ? createUnchangedResult()
-                            : createPreconditionFailedResult(data + " already exists"));
-        }
-        return tree.exists(restore.snapshot()) && tree.exists(SimulatedFileSystem.getParentPath(data))
-                ? Optional.empty()
-                : Optional.of(createPreconditionFailedResult(
-                        restore.snapshot() + " or the parent directory of " + data + " does not exist"));
     }
 }

@@ -5,7 +5,6 @@ import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.create
 import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createUnchangedResult;
 
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.etcd.cluster.action.MembershipAction;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient.MemberListEntry;
 import dev.runbook.etcd.core.identity.MemberId;
 import dev.runbook.etcd.core.identity.PeerUrl;
@@ -28,13 +27,13 @@ import java.util.function.Predicate;
  *   <li>While a voting member is down, the only permitted change is the removal of that member.
  * </ul>
  */
-final class SimulatedMembership {
+public final class SimulatedMembership {
     private final Map<String, List<MemberListEntry>> lists = new TreeMap<>();
     private final Set<String> added = new HashSet<>();
     private final Set<String> removed = new HashSet<>();
 
-    /** The members of an etcd cluster before its first membership change, and the IDs of the running members. */
-    record ClusterState(String clusterId, List<MemberListEntry> members, Set<String> running, Instant now) {}
+    /** The modifiable member list of an etcd cluster, and the IDs of the running members. */
+    public record ClusterState(String clusterId, List<MemberListEntry> members, Set<String> running, Instant now) {}
 
     /** Returns the member list of a cluster, or empty if the membership has never changed. */
     Optional<List<MemberListEntry>> findMembers(String clusterId) {
@@ -73,22 +72,14 @@ final class SimulatedMembership {
         return plain;
     }
 
-    ActionResult apply(MembershipAction action, ClusterState state) {
-        var list = lists.computeIfAbsent(state.clusterId(), _ -> new ArrayList<>(state.members()));
-        return switch (action) {
-            case MembershipAction.AddLearner add -> addMember(list, add, state);
-            case MembershipAction.PromoteLearner promote -> promoteLearner(list, promote.peerUrls(), state);
-            case MembershipAction.RemoveAddedMember remove -> removeMember(list, hasPeerUrl(remove.peerUrls()));
-            case MembershipAction.RemoveMember remove -> {
-                removed.add(remove.id());
-                yield removeMember(list, member -> member.id().equals(remove.id()));
-            }
-            case MembershipAction.MoveLeader _ -> createSuccessResult();
-        };
+    /** Returns the modifiable member list of a cluster, which starts as a copy of the given members. */
+    List<MemberListEntry> getOrCreateList(String clusterId, List<MemberListEntry> members) {
+        return lists.computeIfAbsent(clusterId, _ -> new ArrayList<>(members));
     }
 
-    private ActionResult addMember(List<MemberListEntry> list, MembershipAction.AddLearner add, ClusterState state) {
-        if (list.stream().anyMatch(hasPeerUrl(add.peerUrls()))) {
+    public ActionResult addLearner(ClusterState state, List<String> peerUrls) {
+        var list = state.members();
+        if (list.stream().anyMatch(hasPeerUrl(peerUrls))) {
             return createUnchangedResult();
         }
         if (list.stream().anyMatch(MemberListEntry::learner)) {
@@ -97,15 +88,16 @@ final class SimulatedMembership {
         if (list.stream().anyMatch(member -> !state.running().contains(member.id()))) {
             return createFailedResult("etcdserver: unhealthy cluster");
         }
-        var urls = add.peerUrls().stream().map(PeerUrl::new).toList();
+        var urls = peerUrls.stream().map(PeerUrl::new).toList();
         var id =
                 MemberId.of(urls, "etcd-cluster" + state.now().getEpochSecond()).toString();
         added.add(id);
-        list.add(new MemberListEntry(id, "", add.peerUrls(), List.of(), true));
+        list.add(new MemberListEntry(id, "", peerUrls, List.of(), true));
         return createSuccessResult();
     }
 
-    private static ActionResult promoteLearner(List<MemberListEntry> list, List<String> peerUrls, ClusterState state) {
+    public ActionResult promoteLearner(ClusterState state, List<String> peerUrls) {
+        var list = state.members();
         var found = list.stream().filter(hasPeerUrl(peerUrls)).findFirst();
         if (found.isEmpty()) {
             return createFailedResult("there is no longer a member with peer URL " + peerUrls.getFirst());
@@ -121,6 +113,15 @@ final class SimulatedMembership {
                 list.indexOf(learner),
                 new MemberListEntry(learner.id(), learner.name(), learner.peerUrls(), learner.clientUrls(), false));
         return createSuccessResult();
+    }
+
+    public ActionResult removeAddedMember(ClusterState state, List<String> peerUrls) {
+        return removeMember(state.members(), hasPeerUrl(peerUrls));
+    }
+
+    public ActionResult removeOriginalMember(ClusterState state, String id) {
+        removed.add(id);
+        return removeMember(state.members(), member -> member.id().equals(id));
     }
 
     private static ActionResult removeMember(List<MemberListEntry> list, Predicate<MemberListEntry> filter) {

@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class SimulatedSnapshotCache {
     /** A parsed snapshot. {@code intact} is false if a trailing SHA-256 does not match the content. */
-    record LoadedSnapshot(
+    public record LoadedSnapshot(
             Path path,
             RestoredKeyspaceSummary store,
             List<String> alarms,
@@ -72,7 +72,7 @@ public final class SimulatedSnapshotCache {
     }
 
     /** Reads a snapshot file, or returns the cached result if a file with the same SHA-256 was already read. */
-    LoadedSnapshot read(Path path, String sha256) throws InvalidSnapshotException {
+    public LoadedSnapshot read(Path path, String sha256) throws InvalidSnapshotException {
         var known = Optional.ofNullable(cache.get(sha256));
         if (known.isPresent()) {
             return known.get().withPath(path);

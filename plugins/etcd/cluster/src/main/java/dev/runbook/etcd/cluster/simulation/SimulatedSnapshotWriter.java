@@ -21,10 +21,10 @@ import java.util.SortedMap;
  * after a compaction, at the store's current revision. It also holds the member, version and alarm buckets (etcd:
  * server/storage/schema).
  */
-final class SimulatedSnapshotWriter {
+public final class SimulatedSnapshotWriter {
     private SimulatedSnapshotWriter() {}
 
-    static void write(Path target, SimulatedEtcdStore store) throws IOException, MemberUnreachableException {
+    public static void write(Path target, SimulatedEtcdStore store) throws IOException, MemberUnreachableException {
         var clusterVersion = store.version().substring(0, store.version().lastIndexOf('.')) + ".0";
         var bytes = BboltFileBuilder.build(Map.of(
                 "alarm", buildAlarmBucket(store),

@@ -3,7 +3,7 @@ package dev.runbook.etcd.cluster.wal;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.StreamSnapshot;
+import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -161,7 +161,7 @@ public final class ClusterLogs {
                             member.access(),
                             Optional.of(member.databasePath()),
                             file.output(),
-                            StreamSnapshot.computeSnapshotTimeout(member.data().databaseBytes()),
+                            MemberDialer.computeSnapshotTimeout(member.data().databaseBytes()),
                             (_, _) -> {});
             return Optional.of(SnapshotFile.of(BboltFile.of(Path.of(member.databasePath()), Arena.ofAuto(), file.map()))
                     .readWithoutChecksum());

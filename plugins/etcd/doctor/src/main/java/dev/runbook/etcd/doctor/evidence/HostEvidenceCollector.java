@@ -12,14 +12,15 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.configcheck.HostConfiguration;
+import dev.runbook.etcd.cluster.containers.ContainerLogQuery;
+import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
+import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.cluster.wal.RemoteWal;
 import dev.runbook.etcd.core.config.StaticPod;
 import java.io.IOException;
@@ -125,7 +126,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
         if (!ComponentState.hasStaticPods(host) || !host.containers().isEmpty()) {
             return Optional.empty();
         }
-        var failure = queryHost(new ControlPlaneQuery.RunningContainersQuery(), HostQueryResult.QueryFailure.class);
+        var failure = queryHost(new RunningContainersQuery(), HostQueryResult.QueryFailure.class);
         if (failure.isEmpty()) {
             return Optional.empty();
         }
@@ -183,7 +184,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     ComponentLog readLog(String component, Instant since) throws NodeUnreachableException {
         var query = ComponentState.findUnit(host, component)
                 .<HostQuery>map(unit -> new HostQuery.UnitLogQuery(unit.unit()))
-                .orElseGet(() -> new ControlPlaneQuery.ContainerLogQuery(component));
+                .orElseGet(() -> new ContainerLogQuery(component));
         var log = ComponentLog.parse(queryHostForText(query), since);
         // systemd may have restarted the unit since its state was read. The new log has the reason once it fails again.
         boolean awaitedRestart = ComponentState.findUnit(host, component)
@@ -216,7 +217,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
         for (var url : host.member().isPresent() ? peerUrls : List.<String>of()) {
             var address = EtcdConnectionConfig.fromUrl(url, Optional.empty());
             if (address.isPresent()) {
-                var probe = new ControlPlaneProbe.PeerPortOpenProbe(
+                var probe = new PeerPortOpenProbe(
                         address.get().host(), address.get().port(), url.startsWith("https:"));
                 var result = node().evaluateProbe(probe, PROBE_TIMEOUT);
                 // Retry once, because a busy member may not respond within the probe's short timeout.

@@ -5,7 +5,6 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -13,6 +12,7 @@ import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk.DataCopy;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
+import dev.runbook.etcd.cluster.wal.OpenWalFilesQuery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,7 +48,7 @@ record MemberStorageCollector(NodeSet nodes, ClusterFacts cluster, HostFacts hos
                 .anyMatch(disk -> disk.freeBytes()
                                 < Math.max(AMPLE_FREE_BYTES, member.data().databaseBytes())
                         || (disk.totalInodes() > 0 && disk.freeInodes() < AMPLE_FREE_INODES));
-        var openLogs = works ? List.<String>of() : listNames(new ControlPlaneQuery.OpenWalFilesQuery());
+        var openLogs = works ? List.<String>of() : listNames(new OpenWalFilesQuery());
         return new MemberStorage(
                 openLogs, works ? List.of() : findDataElsewhere(openLogs), lacksSpace ? findLeftovers() : Map.of());
     }

@@ -5,8 +5,6 @@ import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.EncryptionAction;
 import dev.runbook.etcd.cluster.availability.ControlPlaneAvailability;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -89,8 +87,7 @@ public final class AddEncryptionKeyStep extends ControlPlaneStep<AddEncryptionKe
     private static StepPlan planAddition(EncryptingApiServer server) {
         var actions = server.newActionList();
         // A running API server may still have a key that the file has lost. A restart would lose that key for good.
-        actions.add(server.check(
-                new ControlPlaneProbe.ValuesDecryptableProbe(server.storage(), server.path(), Optional.empty())));
+        actions.add(server.check(new ValuesDecryptableProbe(server.storage(), server.path(), Optional.empty())));
         var notes = new ArrayList<String>();
         notes.add("rotates the key for "
                 + String.join(", ", server.configuration().listRotatedResources()));
@@ -98,6 +95,6 @@ public final class AddEncryptionKeyStep extends ControlPlaneStep<AddEncryptionKe
         if (!others.isEmpty()) {
             notes.add("the file has no key to rotate for " + String.join(", ", others));
         }
-        return StepPlan.PlannedActions.of(server.changeAndRestart(actions, EncryptionAction.KeyChange.ADD), notes);
+        return StepPlan.PlannedActions.of(server.changeAndRestart(actions, StageEncryptionConfig.KeyChange.ADD), notes);
     }
 }

@@ -11,15 +11,12 @@ import dev.runbook.api.model.PathState;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.EncryptionAction;
 import dev.runbook.etcd.cluster.availability.RollingRestart;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.components.StaticPodRestart;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.EncryptionConfigFile;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.model.ApiServerStorage;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
@@ -180,7 +177,7 @@ record EncryptingApiServer(
     }
 
     Action checkNoOtherApiServer() {
-        return check(new ControlPlaneProbe.NoOtherApiServerProbe(
+        return check(new NoOtherApiServerProbe(
                 storage,
                 context.streamTargetHostFacts()
                         .flatMap(host -> ApiServerFacts.of(host).stream())
@@ -194,7 +191,7 @@ record EncryptingApiServer(
     }
 
     /** Adds the actions that stage a changed configuration, and returns the action that installs it at the target. */
-    Action stage(ActionListBuilder actions, EncryptionAction.KeyChange change, String target) {
+    Action stage(ActionListBuilder actions, StageEncryptionConfig.KeyChange change, String target) {
         var peers = new HashMap<String, String>();
         context.streamTargetHostFacts()
                 .filter(host -> !host.host().equals(context.host()))
@@ -202,8 +199,8 @@ record EncryptingApiServer(
         var directory = RunDirectories.getParentPath(target) + "/.runbook-"
                 + context.run().id();
         var staged = actions.prepareWorkPath(directory, target);
-        actions.add(new EncryptionAction.StageEncryptionConfig(
-                path, staged, findAttributes().orElseThrow(), change, newKeyName(), peers));
+        actions.add(
+                new StageEncryptionConfig(path, staged, findAttributes().orElseThrow(), change, newKeyName(), peers));
         return PathAction.install(staged, target);
     }
 
@@ -211,7 +208,7 @@ record EncryptingApiServer(
      * Returns the given actions, followed by a change of the configuration and a verified restart of the API server. A
      * rollback restores the file, and then restarts the API server again.
      */
-    List<Action> changeAndRestart(ActionListBuilder actions, EncryptionAction.KeyChange change) {
+    List<Action> changeAndRestart(ActionListBuilder actions, StageEncryptionConfig.KeyChange change) {
         actions.add(checkNoOtherApiServer());
         var install = stage(actions, change, path);
         var restart = new ActionListBuilder(actions.predictedHostState());

@@ -14,4 +14,14 @@ public final class EncryptionCapability implements Capability {
                 new ReencryptStep(),
                 new RetireEncryptionKeysStep());
     }
+
+    @Override
+    public List<Class<?>> storedTypes() {
+        return List.of(
+                StageEncryptionConfig.class,
+                RewriteEncryptedObjects.class,
+                NoOtherApiServerProbe.class,
+                ValuesDecryptableProbe.class,
+                RewritePermittedProbe.class);
+    }
 }

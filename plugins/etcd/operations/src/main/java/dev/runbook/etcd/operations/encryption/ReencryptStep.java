@@ -5,12 +5,9 @@ import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.EncryptionAction;
 import dev.runbook.etcd.cluster.components.ApiServerAddress;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.HostFacts;
-import dev.runbook.etcd.cluster.model.ApiServerAccess;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import java.time.Duration;
@@ -47,11 +44,10 @@ public final class ReencryptStep extends ControlPlaneStep<ReencryptStep.Paramete
                 .toList();
     }
 
-    private static Optional<ControlPlaneProbe.RewritePermittedProbe> createPermissionProbe(
-            Parameters parameters, HostFacts host) {
+    private static Optional<RewritePermittedProbe> createPermissionProbe(Parameters parameters, HostFacts host) {
         return host.encryption()
                 .flatMap(file -> ApiServerAddress.of(host)
-                        .map(api -> new ControlPlaneProbe.RewritePermittedProbe(
+                        .map(api -> new RewritePermittedProbe(
                                 new ApiServerAccess(api.host(), api.port(), api.caFile(), parameters.kubeconfig()),
                                 file.path())));
     }
@@ -71,7 +67,7 @@ public final class ReencryptStep extends ControlPlaneStep<ReencryptStep.Paramete
                                     + " with -e kubeconfig=PATH (or kubeconfig: on this step)"))
                     .orElseGet(() -> StepPlan.PlannedActions.of(List.of(
                             server.checkProcess(),
-                            new EncryptionAction.RewriteEncryptedObjects(
+                            new RewriteEncryptedObjects(
                                     permission.api(), server.path(), context.timeoutOrDefault(TIMEOUT)))));
         });
     }

@@ -4,8 +4,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.EncryptionAction;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
@@ -44,11 +42,11 @@ public final class RetireEncryptionKeysStep extends ControlPlaneStep<RetireEncry
             // The copy is outside the run's directory, so `runs clean` never deletes it.
             var copy = server.path() + ".retired-" + context.run().id();
             var actions = server.newActionList();
-            actions.add(server.check(new ControlPlaneProbe.ValuesDecryptableProbe(
-                    server.storage(), server.path(), Optional.of(server.newKeyName()))));
-            actions.add(server.stage(actions, EncryptionAction.KeyChange.COPY, copy));
+            actions.add(server.check(
+                    new ValuesDecryptableProbe(server.storage(), server.path(), Optional.of(server.newKeyName()))));
+            actions.add(server.stage(actions, StageEncryptionConfig.KeyChange.COPY, copy));
             var plan = StepPlan.PlannedActions.builder()
-                    .actions(server.changeAndRestart(actions, EncryptionAction.KeyChange.REMOVE_OTHERS));
+                    .actions(server.changeAndRestart(actions, StageEncryptionConfig.KeyChange.REMOVE_OTHERS));
             return context.isFirstHost() ? addBackups(plan, parameters.backups(), server, copy) : plan.build();
         });
     }

@@ -4,7 +4,6 @@ import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.EncryptionAction;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
@@ -38,7 +37,7 @@ public final class UseEncryptionKeyStep extends ControlPlaneStep<UseEncryptionKe
                                 + " rollback cannot remove a key that is in use");
             }
             return StepPlan.PlannedActions.of(
-                    server.changeAndRestart(server.newActionList(), EncryptionAction.KeyChange.USE));
+                    server.changeAndRestart(server.newActionList(), StageEncryptionConfig.KeyChange.USE));
         });
     }
 }

@@ -7,7 +7,6 @@ import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.api.step.ValueType;
-import dev.runbook.etcd.cluster.action.MaintenanceAction;
 import dev.runbook.etcd.cluster.availability.MemberOperationPlanner;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -189,7 +188,7 @@ public final class CompactStep extends ControlPlaneStep<CompactStep.Parameters> 
             return StepPlan.PlanningFailure.createFailure(tooFull.get());
         }
         return serving.planStepUsingEtcdctl(endpoint -> PlannedActions.of(
-                List.of(new MaintenanceAction.CompactHistory(
+                List.of(new CompactHistory(
                         endpoint, revision, context.computeTimeoutForDatabaseSize(Duration.ofMinutes(10)))),
                 largest));
     }

@@ -10,11 +10,10 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.jinja.JinjaCondition;
 import dev.runbook.engine.jinja.JinjaException;
-import dev.runbook.etcd.cluster.action.MaintenanceAction;
-import dev.runbook.etcd.cluster.action.MembershipAction.EtcdctlConnection;
 import dev.runbook.etcd.cluster.availability.MemberOperationPlanner;
 import dev.runbook.etcd.cluster.availability.RollingRestart;
 import dev.runbook.etcd.cluster.datadir.DefragTempFileCheck;
+import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
@@ -36,7 +35,7 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
     /** The write rate, in bytes per second, that the timeout allows for when {@code slow_disk} is set. */
     private static final long SLOW_DISK_BYTES_PER_SECOND = 1_000_000;
 
-    private static final Duration LONG_PAUSE = MaintenanceAction.DefragmentMember.LONG_PAUSE;
+    private static final Duration LONG_PAUSE = DefragmentMember.LONG_PAUSE;
 
     /**
      * The time to wait before the next etcd member is defragmented, if the last defragmentation blocked its member for
@@ -199,7 +198,7 @@ public final class DefragmentStep extends ControlPlaneStep<DefragmentStep.Parame
             serving.buildLeadershipTransfer().ifPresent(actions::add);
         }
         RollingRestart.awaitQuorumWithoutMember(context).ifPresent(actions::add);
-        actions.add(new MaintenanceAction.DefragmentMember(
+        actions.add(new DefragmentMember(
                 endpoint, deadline, protectsClients && !longPause ? Optional.of(LONG_PAUSE) : Optional.empty()));
         serving.awaitServingMembers(actions, deadline);
         serving.buildWriteCheck(parameters.slowestWrite()).ifPresent(actions::add);

@@ -4,12 +4,12 @@ import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.MaintenanceAction;
+import dev.runbook.etcd.cluster.etcdctl.DisarmNoSpaceAlarm;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import dev.runbook.etcd.cluster.probes.MemberWritableProbe;
 import java.time.Duration;
 import java.util.List;
 
@@ -53,14 +53,14 @@ public final class DisarmAlarmStep extends ControlPlaneStep<DisarmAlarmStep.Para
                 serving -> serving.planStepUsingEtcdctl(localEndpoint -> {
                     var actions = new ActionListBuilder(context.predictedHostState());
                     if (serving.isDatabaseFull()) {
-                        actions.add(new MaintenanceAction.DisarmNoSpaceAlarm(localEndpoint));
+                        actions.add(new DisarmNoSpaceAlarm(localEndpoint));
                     }
                     // Test a write on every member, because each member compares its own database size with the quota.
                     for (var member : serving.cluster()
                             .buildConnection(serving.member(), localEndpoint.etcdctl())
                             .members()) {
                         actions.addWaitForProbe(
-                                new ControlPlaneProbe.MemberWritableProbe(member, List.of()),
+                                new MemberWritableProbe(member, List.of()),
                                 context.timeoutOrDefault(Duration.ofMinutes(1)));
                     }
                     return StepPlan.PlannedActions.of(actions.toList());

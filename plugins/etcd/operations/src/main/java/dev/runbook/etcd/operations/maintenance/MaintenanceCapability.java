@@ -4,7 +4,6 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepType;
 import dev.runbook.etcd.cluster.Capability;
-import dev.runbook.etcd.cluster.action.MaintenanceAction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +16,13 @@ public final class MaintenanceCapability implements Capability {
     }
 
     @Override
+    public List<Class<?>> storedTypes() {
+        return List.of(CompactHistory.class, DefragmentMember.class);
+    }
+
+    @Override
     public Optional<Problem> checkActionDuration(String host, Action action, Duration took) {
-        if (action instanceof MaintenanceAction.DefragmentMember
-                && took.compareTo(MaintenanceAction.DefragmentMember.LONG_PAUSE) > 0) {
+        if (action instanceof DefragmentMember && took.compareTo(DefragmentMember.LONG_PAUSE) > 0) {
             return Optional.of(Problem.onHost(
                             host,
                             "long-pause",

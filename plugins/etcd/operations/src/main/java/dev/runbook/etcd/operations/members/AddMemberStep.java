@@ -14,7 +14,6 @@ import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.engine.formats.text.CountFormatter;
-import dev.runbook.etcd.cluster.action.MembershipAction;
 import dev.runbook.etcd.cluster.availability.MemberWithOutdatedVersion;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
@@ -142,8 +141,8 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                             + " and --initial-cluster-state=existing manually, and plan again");
         }
         var endpoint = cluster.buildConnection(member, etcdctl);
-        cluster.buildRemoval(membersToRemove, endpoint).forEach(actions::add);
-        actions.add(new MembershipAction.AddLearner(endpoint, member.name(), member.peerUrls()));
+        RemoveMember.buildRemoval(cluster, membersToRemove, endpoint).forEach(actions::add);
+        actions.add(new AddLearner(endpoint, member.name(), member.peerUrls()));
         return StepPlan.PlannedActions.builder()
                 .actions(actions.toList())
                 .outputs(Map.of("initial_cluster", initial))

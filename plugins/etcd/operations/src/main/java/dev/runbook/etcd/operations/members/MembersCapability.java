@@ -15,4 +15,9 @@ public final class MembersCapability implements Capability {
                 new RemoveMemberStep(),
                 new UpdateEtcdServersStep());
     }
+
+    @Override
+    public List<Class<?>> storedTypes() {
+        return List.of(AddLearner.class, PromoteLearner.class, RemoveAddedMember.class, RemoveMember.class);
+    }
 }

@@ -2,8 +2,9 @@ package dev.runbook.etcd.operations.members;
 
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
-import dev.runbook.etcd.cluster.action.MembershipAction;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
+import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
+import dev.runbook.etcd.cluster.etcdctl.MoveLeader;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
@@ -50,9 +51,8 @@ public final class MoveLeaderStep extends ControlPlaneStep<MoveLeaderStep.Parame
                 return context.reportMissingComponent(
                         "leadership is not transferred, because etcdctl is not available on this host");
             }
-            var access = new MembershipAction.EtcdctlConnection(etcdctl.get(), List.of(member.access()));
-            return PlannedActions.of(
-                    List.of(new MembershipAction.MoveLeader(access, status.get().memberId(), next.get())));
+            var access = new EtcdctlConnection(etcdctl.get(), List.of(member.access()));
+            return PlannedActions.of(List.of(new MoveLeader(access, status.get().memberId(), next.get())));
         });
     }
 }

@@ -5,7 +5,6 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.Precondition;
 import dev.runbook.api.step.StepConditions.StepCategory;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.MembershipAction;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
@@ -47,7 +46,7 @@ public final class PromoteMemberStep extends ControlPlaneStep<PromoteMemberStep.
         return LiveEtcdCluster.planStepIgnoringMemberOnHost(
                 context,
                 context.host(),
-                cluster -> StepPlan.PlannedActions.of(List.of(new MembershipAction.PromoteLearner(
+                cluster -> StepPlan.PlannedActions.of(List.of(new PromoteLearner(
                         cluster.buildConnection(member.get(), etcdctl.get()),
                         member.get().name(),
                         member.get().peerUrls(),

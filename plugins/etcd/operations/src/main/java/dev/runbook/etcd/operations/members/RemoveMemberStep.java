@@ -188,7 +188,8 @@ public final class RemoveMemberStep extends ControlPlaneStep<RemoveMemberStep.Pa
             }
             var after = adjustQuorumForAddedMember(cluster.computeQuorumWithoutMembers(removed::equals));
             return buildPlan(
-                    cluster.buildRemoval(
+                    RemoveMember.buildRemoval(
+                            cluster,
                             List.of(removed),
                             cluster.buildConnection(
                                     context.facts().member().orElseThrow(),

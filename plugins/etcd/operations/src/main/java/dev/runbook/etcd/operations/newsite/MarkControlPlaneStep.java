@@ -13,7 +13,7 @@ import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneHost;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
@@ -120,9 +120,7 @@ public final class MarkControlPlaneStep extends ControlPlaneStep<MarkControlPlan
                 .flatMap(found -> found.executables().keySet().stream())
                 .sorted()
                 .forEach(container -> actions.add(new WaitForProbeAction(
-                        new ControlPlaneProbe.ContainerRunningProbe(container),
-                        deadline,
-                        ActionExecutionPhase.FORWARD)));
+                        new ContainerRunningProbe(container), deadline, ActionExecutionPhase.FORWARD)));
         return actions;
     }
 

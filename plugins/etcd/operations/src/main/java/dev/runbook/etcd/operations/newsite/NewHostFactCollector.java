@@ -11,7 +11,8 @@ import dev.runbook.api.step.RemoteFileResolver;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.engine.transport.Node;
-import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
+import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
+import dev.runbook.etcd.cluster.containers.StartupRequirementQuery;
 import dev.runbook.etcd.cluster.facts.CertificateFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
@@ -219,8 +220,8 @@ final class NewHostFactCollector {
             throws MemberConfigException, NodeUnreachableException {
         var enabled = new HostQuery.SystemdUnitPropertiesQuery(KUBELET, List.of("UnitFileState"));
         host.query(Stream.<HostQuery>concat(
-                        Stream.of(KUBEADM, KUBELET_BINARY, enabled, new ControlPlaneQuery.RunningContainersQuery()),
-                        template.findPrerequisites().stream().map(ControlPlaneQuery.StartupRequirementQuery::new))
+                        Stream.of(KUBEADM, KUBELET_BINARY, enabled, new RunningContainersQuery()),
+                        template.findPrerequisites().stream().map(StartupRequirementQuery::new))
                 .toList());
         var image = StaticPodManifest.parse(template.getFileText(
                         ControlPlaneConfigTemplate.getManifestPath(ControlPlaneConfigTemplate.API_SERVER)))
@@ -249,16 +250,14 @@ final class NewHostFactCollector {
                     KUBELET + " is not installed or not enabled",
                     "install the kubelet, then run `systemctl enable kubelet`");
         }
-        if (host.getResult(new ControlPlaneQuery.RunningContainersQuery()) instanceof HostQueryResult.NotFoundResult) {
+        if (host.getResult(new RunningContainersQuery()) instanceof HostQueryResult.NotFoundResult) {
             reportProblem(
                     "missing-prerequisite",
                     "no container runtime is responding on this host",
                     "install and start a container runtime, and install crictl");
         }
         for (var need : template.findPrerequisites()) {
-            host.getResult(
-                            new ControlPlaneQuery.StartupRequirementQuery(need),
-                            HostQueryResult.RequirementCheckResult.class)
+            host.getResult(new StartupRequirementQuery(need), HostQueryResult.RequirementCheckResult.class)
                     .flatMap(HostQueryResult.RequirementCheckResult::reason)
                     .ifPresent(reason -> reportProblem(
                             "missing-prerequisite",

@@ -6,7 +6,7 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.runtime.facts.FileFacts;
-import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
+import dev.runbook.etcd.cluster.containers.StartupRequirementQuery;
 import dev.runbook.etcd.cluster.facts.NewControlPlaneHost;
 import dev.runbook.etcd.cluster.model.HostNameMatcher;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
@@ -85,7 +85,7 @@ record StaticPodCopyPlanner(
         PodPrerequisiteFinder.collectPrerequisites(needs, manifest.path(), manifest.text(), Optional.empty());
         for (var need : needs.requirements()) {
             if (need instanceof StartupRequirement.RequiredImage image
-                    && host.queryUncached(new ControlPlaneQuery.StartupRequirementQuery(image))
+                    && host.queryUncached(new StartupRequirementQuery(image))
                             instanceof HostQueryResult.RequirementCheckResult(var reason)
                     && reason.isPresent()) {
                 obstacles.add("this host does not have " + image.describe());

@@ -5,8 +5,8 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.Precondition;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
+import dev.runbook.etcd.cluster.etcdctl.PutAndDeleteKeys;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
@@ -59,8 +59,6 @@ public final class UpdateKubernetesObjectsStep extends ControlPlaneStep<UpdateKu
                         site.removed().stream().map(key -> "removes " + key))
                 .toList();
         return PlannedActions.of(
-                List.of(new EtcdDataAction.PutAndDeleteKeys(
-                        etcdctl.get(), member.access(), site.written(), site.removed())),
-                notes);
+                List.of(new PutAndDeleteKeys(etcdctl.get(), member.access(), site.written(), site.removed())), notes);
     }
 }

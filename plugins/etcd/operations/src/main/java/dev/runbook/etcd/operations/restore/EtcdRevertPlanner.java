@@ -8,7 +8,7 @@ import dev.runbook.engine.controller.RevertPlan;
 import dev.runbook.engine.controller.RunIdentityGenerator;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.RunbookLoadRequest;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
+import dev.runbook.etcd.backup.actions.SaveSnapshot;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,7 +97,7 @@ public record EtcdRevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadR
                 .takeWhile(step -> !step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
                 .flatMap(step -> step.actions().entrySet().stream())
                 .flatMap(host -> host.getValue().stream()
-                        .flatMap(action -> action instanceof EtcdDataAction.SaveSnapshot save
+                        .flatMap(action -> action instanceof SaveSnapshot save
                                 ? Stream.of(host.getKey() + ":" + save.path())
                                 : Stream.empty()))
                 .findFirst();

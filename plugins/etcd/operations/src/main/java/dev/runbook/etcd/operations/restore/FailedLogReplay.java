@@ -6,7 +6,6 @@ import dev.runbook.engine.controller.RunStore;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.etcd.cluster.action.TemporaryClusterAction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -44,7 +43,7 @@ public record FailedLogReplay(List<String> survivors, List<String> advice) {
     }
 
     /** Identifies the action that caused the rollback by its position in the step. */
-    private static Optional<TemporaryClusterAction.Fallback> findFallbackOfFailedMember(List<RunEvent> events) {
+    private static Optional<SaveTemporaryMemberData.Fallback> findFallbackOfFailedMember(List<RunEvent> events) {
         var steps = new HashMap<Integer, RunEvent.StepIntended>();
         var failures = new HashMap<String, RunEvent.ActionEnded>();
         for (var event : events) {
@@ -66,15 +65,15 @@ public record FailedLogReplay(List<String> survivors, List<String> advice) {
     }
 
     private static boolean runsMember(Action action) {
-        return action instanceof TemporaryClusterAction.StartTemporaryMember
-                || action instanceof TemporaryClusterAction.AwaitTemporaryMembers
-                || action instanceof TemporaryClusterAction.SaveTemporaryMemberData;
+        return action instanceof StartTemporaryMember
+                || action instanceof AwaitTemporaryMembers
+                || action instanceof SaveTemporaryMemberData;
     }
 
-    private static Optional<TemporaryClusterAction.Fallback> findFallback(List<Action> actions) {
+    private static Optional<SaveTemporaryMemberData.Fallback> findFallback(List<Action> actions) {
         return actions.stream()
-                .filter(TemporaryClusterAction.SaveTemporaryMemberData.class::isInstance)
-                .map(action -> ((TemporaryClusterAction.SaveTemporaryMemberData) action).fallback())
+                .filter(SaveTemporaryMemberData.class::isInstance)
+                .map(action -> ((SaveTemporaryMemberData) action).fallback())
                 .findFirst();
     }
 }

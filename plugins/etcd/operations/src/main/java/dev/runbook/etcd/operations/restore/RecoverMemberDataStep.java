@@ -16,9 +16,6 @@ import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.engine.formats.text.CountFormatter;
-import dev.runbook.etcd.cluster.action.RemoteTemporaryDirectory;
-import dev.runbook.etcd.cluster.action.TemporaryClusterAction;
-import dev.runbook.etcd.cluster.action.VerifyLogUnchangedAction;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.datadir.DataConflict;
@@ -35,6 +32,7 @@ import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
 import dev.runbook.etcd.cluster.planning.SuggestedCommands;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFileChecks;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
+import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -271,7 +269,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
             long memory = best.data().databaseBytes() + TemporaryMemberResources.MEMORY;
             int port = TemporaryMemberResources.FIRST_PORT;
             var snapshot = scratch.path() + "/snapshot.db";
-            var member = new TemporaryClusterAction.StartTemporaryMember(
+            var member = new StartTemporaryMember(
                     scratch,
                     new EtcdTool.ResourceLimitedBinary(server.tool(), memory),
                     Optional.empty(),
@@ -285,22 +283,20 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                     true);
             return List.of(
                     createTemporaryDirectoryAction(best.data().logBytes() + TemporaryMemberResources.WAL, memory),
-                    new TemporaryClusterAction.CopyMemberData(
-                            scratch, MEMBER_NAME, best.data().files(), timeout),
+                    new CopyMemberData(scratch, MEMBER_NAME, best.data().files(), timeout),
                     new VerifyLogUnchangedAction(best.data()),
                     member,
-                    new TemporaryClusterAction.AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout),
-                    new TemporaryClusterAction.SaveTemporaryMemberData(
-                            scratch, MEMBER_NAME, snapshot, timeout, planFallback()),
+                    new AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout),
+                    new SaveTemporaryMemberData(scratch, MEMBER_NAME, snapshot, timeout, planFallback()),
                     new TransferAction.FetchFile(snapshot, target, timeout),
-                    new TemporaryClusterAction.RemoveTemporaryDirectory(scratch));
+                    new RemoveTemporaryDirectory(scratch));
         }
 
         /**
          * Lists the options in case etcd cannot start with the selected data. Other data is tried only if it has at
          * least the writes of the best database, because copying that database would otherwise lose less.
          */
-        private TemporaryClusterAction.Fallback planFallback() {
+        private SaveTemporaryMemberData.Fallback planFallback() {
             var candidates =
                     survivors.filterCandidateDataDirectories(parameters).toList();
             var database = Collections.max(
@@ -314,7 +310,7 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
                     .forEach(other -> advice.add("The data on " + other.name() + " was not tried, because it lacks "
                             + formatLostEntries(other) + " of the raft entries. To use it anyway, repeat your command"
                             + " with -e survivor=" + other.name() + "."));
-            return new TemporaryClusterAction.Fallback(
+            return new SaveTemporaryMemberData.Fallback(
                     others.getOrDefault(true, List.of()).stream()
                             .map(CandidateDataDirectory::name)
                             .toList(),
@@ -357,16 +353,14 @@ public final class RecoverMemberDataStep extends ControlPlaneStep<RecoverMemberD
             var copy = scratch.path() + "/database.db";
             return List.of(
                     createTemporaryDirectoryAction(0, 0),
-                    new TemporaryClusterAction.CopyDatabase(
-                            scratch, copy, best.data().files(), timeout),
+                    new CopyDatabase(scratch, copy, best.data().files(), timeout),
                     new VerifyLogUnchangedAction(best.data()),
                     new TransferAction.FetchFile(copy, target, timeout),
-                    new TemporaryClusterAction.RemoveTemporaryDirectory(scratch));
+                    new RemoveTemporaryDirectory(scratch));
         }
 
-        private TemporaryClusterAction.CreateTemporaryDirectory createTemporaryDirectoryAction(
-                long extraBytes, long memory) {
-            return new TemporaryClusterAction.CreateTemporaryDirectory(
+        private CreateTemporaryDirectory createTemporaryDirectoryAction(long extraBytes, long memory) {
+            return new CreateTemporaryDirectory(
                     scratch,
                     best.data().databaseBytes() + extraBytes + TemporaryMemberResources.DISK_MARGIN,
                     memory,

@@ -2,7 +2,6 @@ package dev.runbook.etcd.operations.restore;
 
 import dev.runbook.api.action.FileAction;
 import dev.runbook.engine.runtime.journal.RunPlan;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
 import dev.runbook.etcd.cluster.model.MemberDataLocation;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,7 +19,7 @@ public final class ReplacedDataFinder {
         for (var step : plan.steps()) {
             step.actions().forEach((host, actions) -> {
                 for (var action : actions) {
-                    if (action instanceof EtcdDataAction.RestoreSnapshot restore) {
+                    if (action instanceof RestoreSnapshot restore) {
                         restore.replaces().ifPresent(data -> locations.put(host, data));
                     } else if (action instanceof FileAction.MovePath move) {
                         locations.computeIfPresent(host, (_, data) -> applyMove(move, data));

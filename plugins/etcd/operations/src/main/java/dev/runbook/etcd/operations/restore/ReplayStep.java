@@ -14,10 +14,6 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.StepCategory;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
-import dev.runbook.etcd.cluster.action.RemoteTemporaryDirectory;
-import dev.runbook.etcd.cluster.action.TemporaryClusterAction;
-import dev.runbook.etcd.cluster.action.VerifyReplayAction;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.checks.RestorePreflightErrors;
@@ -222,13 +218,13 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                     timeout,
                     Optional.of(isAccepted(ReplayFacts.DIFFERS_CODE)));
             return List.of(
-                    new TemporaryClusterAction.CreateTemporaryDirectory(scratch, disk, memory, Optional.empty()),
+                    new CreateTemporaryDirectory(scratch, disk, memory, Optional.empty()),
                     new TransferAction.SendFile(
                             snapshot.path(), base, snapshot.size(), snapshot.sha256(), PathAttributes.PRIVATE_FILE),
                     new TransferAction.SendFile(
                             replay.log(), entries, log.size(), log.sha256(), PathAttributes.PRIVATE_FILE),
                     // The controller has verified the snapshot's checksum, and the upload verifies the copy.
-                    new EtcdDataAction.RestoreSnapshot(
+                    new RestoreSnapshot(
                             new EtcdTool.ResourceLimitedBinary(tool.tool(), memory),
                             base,
                             scratch.path() + "/" + MEMBER_NAME,
@@ -238,9 +234,9 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                             true,
                             timeout,
                             Optional.empty()),
-                    new TemporaryClusterAction.ReplaceLog(scratch, MEMBER_NAME, entries),
+                    new ReplaceLog(scratch, MEMBER_NAME, entries),
                     // With a quota, the member could raise an alarm that the original cluster never had.
-                    new TemporaryClusterAction.StartTemporaryMember(
+                    new StartTemporaryMember(
                             scratch,
                             new EtcdTool.ResourceLimitedBinary(server.tool(), memory),
                             Optional.empty(),
@@ -252,16 +248,16 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
                             memory,
                             timeout.multipliedBy(2),
                             false),
-                    new TemporaryClusterAction.AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout),
-                    new TemporaryClusterAction.SaveTemporaryMemberData(
+                    new AwaitTemporaryMembers(scratch, List.of(MEMBER_NAME), timeout),
+                    new SaveTemporaryMemberData(
                             scratch,
                             MEMBER_NAME,
                             result,
                             timeout,
-                            new TemporaryClusterAction.Fallback(List.of(), List.of())),
+                            new SaveTemporaryMemberData.Fallback(List.of(), List.of())),
                     new TransferAction.FetchFile(result, verification.unverifiedPath(), timeout),
                     verification,
-                    new TemporaryClusterAction.RemoveTemporaryDirectory(scratch));
+                    new RemoveTemporaryDirectory(scratch));
         }
 
         private RestoredMemberSpec describeMember() {

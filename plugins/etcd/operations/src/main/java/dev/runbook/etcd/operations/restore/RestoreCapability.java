@@ -23,6 +23,15 @@ public final class RestoreCapability implements Capability {
     }
 
     @Override
+    public List<Class<?>> storedTypes() {
+        return List.of(
+                RestoreSnapshot.class,
+                RemoveRestoredData.class,
+                VerifyReplayAction.class,
+                TemporaryClusterAction.class);
+    }
+
+    @Override
     public Facts gatherRequested(Facts gathered, List<HostFactRequest> requests, FactSources sources)
             throws UnfulfilledRequestException {
         var replays = new LinkedHashSet<ReplayRequest>();

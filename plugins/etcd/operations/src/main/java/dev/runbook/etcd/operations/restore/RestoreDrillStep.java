@@ -17,11 +17,6 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
-import dev.runbook.etcd.cluster.action.RemoteTemporaryDirectory;
-import dev.runbook.etcd.cluster.action.TemporaryClusterAction;
-import dev.runbook.etcd.cluster.action.TemporaryClusterAction.StartTemporaryMember;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.EtcdctlLocator;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
@@ -37,6 +32,10 @@ import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import dev.runbook.etcd.cluster.planning.LeastDisruptiveHostSelector;
 import dev.runbook.etcd.cluster.planning.MemberDiagnostics;
+import dev.runbook.etcd.cluster.probes.KeyCountProbe;
+import dev.runbook.etcd.cluster.probes.KeyExistenceProbe;
+import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFileChecks;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
@@ -214,7 +213,7 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             int first = TemporaryMemberResources.FIRST_PORT;
             long memory = snapshot.size() + TemporaryMemberResources.MEMORY;
             var time = context.timeoutOrDefault(Duration.ofMinutes(10), snapshot.size());
-            actions.add(new TemporaryClusterAction.CreateTemporaryDirectory(
+            actions.add(new CreateTemporaryDirectory(
                     scratch,
                     snapshot.size()
                             + count * (2 * snapshot.size() + TemporaryMemberResources.WAL)
@@ -229,7 +228,7 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
             if (hasAuth) {
                 long offset =
                         context.snapshots().findAuthFlagOffset(snapshot.path()).orElseThrow();
-                actions.add(new TemporaryClusterAction.DisableAuthentication(scratch, uploaded, offset));
+                actions.add(new DisableAuthentication(scratch, uploaded, offset));
                 notes.add(
                         "authentication is disabled in the temporary copy of the snapshot, so the drill does not test whether clients can log in");
             }
@@ -263,7 +262,7 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                         prediction.revision(),
                         prediction.hash(),
                         Optional.empty());
-                actions.add(new EtcdDataAction.RestoreSnapshot(
+                actions.add(new RestoreSnapshot(
                         new EtcdTool.ResourceLimitedBinary(host.restore().tool(), memory),
                         uploaded,
                         scratch.path() + "/" + member.name(),
@@ -276,10 +275,10 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                         Optional.empty()));
             }
             actions.addAll(members);
-            actions.add(new TemporaryClusterAction.AwaitTemporaryMembers(
+            actions.add(new AwaitTemporaryMembers(
                     scratch, members.stream().map(StartTemporaryMember::name).toList(), time));
             addVerificationActions(members, membership, prediction);
-            actions.add(new TemporaryClusterAction.RemoveTemporaryDirectory(scratch));
+            actions.add(new RemoveTemporaryDirectory(scratch));
             notes.add("temporary " + count + "-member cluster at revision " + prediction.revision()
                     + ", without network access; services running on this host are not affected");
         }
@@ -305,21 +304,20 @@ public final class RestoreDrillStep extends ControlPlaneStep<RestoreDrillStep.Pa
                                 prediction.revision(), prediction.hash().orElseThrow())),
                         true);
                 addWaitAction(
-                        new ControlPlaneProbe.MemberStateProbe(access, expected.withToleratedAlarms(snapshot.alarms())),
+                        new MemberStateProbe(access, expected.withToleratedAlarms(snapshot.alarms())),
                         context.computeTimeoutForDatabaseSize(Duration.ofMinutes(2)));
             }
             // Use a short timeout for the checks that follow the member status check, because waiting longer cannot
             // make them pass.
             if (members.size() > 1) {
-                addWaitAction(ControlPlaneProbe.createConsistencyProbe(accesses, snapshot.size()), SHORT_TIMEOUT);
+                addWaitAction(MemberConsistencyProbe.createConsistencyProbe(accesses, snapshot.size()), SHORT_TIMEOUT);
             }
             addWaitAction(
-                    new ControlPlaneProbe.KeyCountProbe(accesses.getFirst(), prediction.revision(), snapshot.keys()),
-                    SHORT_TIMEOUT);
+                    new KeyCountProbe(accesses.getFirst(), prediction.revision(), snapshot.keys()), SHORT_TIMEOUT);
             parameters
                     .present()
-                    .forEach(key -> addWaitAction(
-                            new ControlPlaneProbe.KeyExistenceProbe(accesses.getFirst(), key, true), SHORT_TIMEOUT));
+                    .forEach(
+                            key -> addWaitAction(new KeyExistenceProbe(accesses.getFirst(), key, true), SHORT_TIMEOUT));
         }
 
         private void addWaitAction(Probe probe, Duration deadline) {

@@ -4,7 +4,6 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.etcd.cluster.action.TemporaryClusterAction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -21,12 +20,12 @@ public final class RestoreDrillTimer {
     /** Records a finished action. Returns a timing summary if the action completes a verified test restore. */
     public Optional<String> accept(RunEvent.ActionEnded ended, Action action) {
         var host = ended.host();
-        if (action instanceof TemporaryClusterAction.CreateTemporaryDirectory made) {
+        if (action instanceof CreateTemporaryDirectory made) {
             byHost.put(host, new ActiveDrill(ended.at(), ended.at(), made.newestObjectTime()));
         } else if (action instanceof WaitForProbeAction) {
             byHost.computeIfPresent(
                     host, (_, current) -> new ActiveDrill(current.startedAt(), ended.at(), current.newestObjectTime()));
-        } else if (action instanceof TemporaryClusterAction.RemoveTemporaryDirectory) {
+        } else if (action instanceof RemoveTemporaryDirectory) {
             return Optional.ofNullable(byHost.remove(host))
                     .filter(drill -> drill.verifiedAt().isAfter(drill.startedAt()))
                     .map(RestoreDrillTimer::describeRecoveryTime);

@@ -7,7 +7,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.formats.text.CountFormatter;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
 import dev.runbook.etcd.cluster.binaries.SnapshotRestoreBinary;
 import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
 import dev.runbook.etcd.cluster.checks.RestorePreflightErrors;
@@ -209,7 +208,7 @@ final class RestorePlanner {
                         ? context.snapshots().findStoredFile(snapshot.path())
                         : Optional.empty(),
                 findAddressForServingSnapshotToPeers(member)));
-        actions.add(new EtcdDataAction.RestoreSnapshot(
+        actions.add(new RestoreSnapshot(
                 tool.tool(),
                 layout.uploadedSnapshotPath(),
                 layout.newDataDirectory(),

@@ -16,7 +16,6 @@ import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.execute.PlanJournalConverter;
 import dev.runbook.engine.runtime.journal.RunPlan;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -166,9 +165,8 @@ public final class RestoreReversal {
                         : Stream.empty())
                 .collect(Collectors.toSet());
         var restored = actions.stream()
-                .flatMap(action -> action instanceof EtcdDataAction.RestoreSnapshot restore
-                        ? Stream.of(restore.snapshot())
-                        : Stream.empty())
+                .flatMap(action ->
+                        action instanceof RestoreSnapshot restore ? Stream.of(restore.snapshot()) : Stream.empty())
                 .toList();
         boolean startsMembers = steps.stream()
                 .dropWhile(step -> !step.roles().contains(ControlPlaneRoles.RESTORES_DATA))

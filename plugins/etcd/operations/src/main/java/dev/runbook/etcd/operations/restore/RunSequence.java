@@ -9,7 +9,6 @@ import dev.runbook.engine.controller.RunStore;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.PrerequisiteRunbook;
 import dev.runbook.engine.language.RunbookLoadRequest;
-import dev.runbook.etcd.cluster.action.VerifyReplayAction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

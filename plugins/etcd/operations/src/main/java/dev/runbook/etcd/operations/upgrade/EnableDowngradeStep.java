@@ -4,12 +4,11 @@ import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.MaintenanceAction;
 import dev.runbook.etcd.cluster.availability.MemberOperationPlanner;
 import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
+import dev.runbook.etcd.cluster.probes.MemberVersionProbe;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +44,7 @@ public final class EnableDowngradeStep extends ControlPlaneStep<EnableDowngradeS
         return MemberOperationPlanner.planStepOnFirstMemberHost(
                 context,
                 serving -> serving.planStepUsingEtcdctl(localEndpoint -> {
-                    var originalVersionProbe = new ControlPlaneProbe.MemberVersionProbe(
+                    var originalVersionProbe = new MemberVersionProbe(
                             serving.member().access(),
                             serving.status().version(),
                             Optional.of(serving.runningEtcdVersion().toClusterVersion()));
@@ -53,7 +52,7 @@ public final class EnableDowngradeStep extends ControlPlaneStep<EnableDowngradeS
                     return StepPlan.PlannedActions.of(List.of(
                             new WaitForProbeAction(
                                     originalVersionProbe, Duration.ofMinutes(2), ActionExecutionPhase.BACKWARD),
-                            new MaintenanceAction.EnableDowngrade(all, targetVersion.toClusterVersion())));
+                            new EnableDowngrade(all, targetVersion.toClusterVersion())));
                 }));
     }
 }

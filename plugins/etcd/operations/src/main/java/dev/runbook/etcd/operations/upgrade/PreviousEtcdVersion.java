@@ -6,9 +6,10 @@ import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.controller.PreviousRun;
 import dev.runbook.engine.controller.RevertPlan;
 import dev.runbook.engine.runtime.journal.RunPlan;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
 import dev.runbook.etcd.cluster.model.ControlPlaneRoles;
 import dev.runbook.etcd.cluster.model.StartupRequirement;
+import dev.runbook.etcd.cluster.probes.MemberVersionProbe;
 import dev.runbook.etcd.core.config.startup.EtcdVersion;
 import dev.runbook.etcd.operations.restore.EtcdRevertMethod;
 import dev.runbook.etcd.operations.restore.EtcdRevertPlanner;
@@ -43,9 +44,8 @@ record PreviousEtcdVersion(String version, Optional<String> image, boolean upgra
             return Optional.empty();
         }
         var image = waits.stream()
-                .flatMap(wait -> wait.probe() instanceof ControlPlaneProbe.StartupRequirementsProbe(var needs)
-                        ? needs.stream()
-                        : Stream.empty())
+                .flatMap(wait ->
+                        wait.probe() instanceof StartupRequirementsProbe(var needs) ? needs.stream() : Stream.empty())
                 .flatMap(need -> need instanceof StartupRequirement.RequiredImage found
                         ? Stream.of(found.name())
                         : Stream.empty())
@@ -63,7 +63,7 @@ record PreviousEtcdVersion(String version, Optional<String> image, boolean upgra
             List<WaitForProbeAction> waits, ActionExecutionPhase direction) {
         return waits.stream()
                 .filter(wait -> wait.direction() == direction)
-                .flatMap(wait -> wait.probe() instanceof ControlPlaneProbe.MemberVersionProbe runs
+                .flatMap(wait -> wait.probe() instanceof MemberVersionProbe runs
                         ? EtcdVersion.find(runs.version()).stream()
                         : Stream.empty())
                 .distinct()

@@ -18,12 +18,11 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.engine.runtime.facts.FileFacts;
-import dev.runbook.etcd.cluster.action.AdvanceRaftIndexAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.availability.MemberOperationPlanner;
 import dev.runbook.etcd.cluster.availability.MemberWithOutdatedVersion;
 import dev.runbook.etcd.cluster.binaries.EtcdServerBinary;
 import dev.runbook.etcd.cluster.binaries.TargetEtcdVersion;
+import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
 import dev.runbook.etcd.cluster.facts.ClusterFactRequest;
 import dev.runbook.etcd.cluster.facts.DataDirectoryFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -235,8 +234,7 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
                     "extract the etcd release archive on the controller, and pass -e binaries=DIRECTORY");
         }
         actions.addWaitForProbe(
-                new ControlPlaneProbe.BinaryVersionProbe(staging + "/" + ETCD, parameters.version()),
-                Duration.ofSeconds(20));
+                new BinaryVersionProbe(staging + "/" + ETCD, parameters.version()), Duration.ofSeconds(20));
         return PlannedActions.of(
                 actions.toList(),
                 List.of("these binaries will be replaced in " + directory.get() + ": " + String.join(", ", staged)));
@@ -269,7 +267,7 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
                         Optional.of("pull image " + image.name() + " if it is missing")));
             }
         }
-        actions.addWaitForProbe(new ControlPlaneProbe.StartupRequirementsProbe(needs), Duration.ofSeconds(10));
+        actions.addWaitForProbe(new StartupRequirementsProbe(needs), Duration.ofSeconds(10));
     }
 
     /**
@@ -401,13 +399,13 @@ public final class StageEtcdVersionStep extends ControlPlaneStep<StageEtcdVersio
                                 Optional.of(new WalCompatibilityCheck(
                                         member,
                                         running,
-                                        new ControlPlaneProbe.WalV2RequestProbe(wal),
-                                        Optional.of(new ControlPlaneProbe.V2StoreEmptyProbe(snapshots))));
+                                        new WalV2RequestProbe(wal),
+                                        Optional.of(new V2StoreEmptyProbe(snapshots))));
                             case 7 ->
                                 Optional.of(new WalCompatibilityCheck(
                                         member,
                                         running,
-                                        new ControlPlaneProbe.RaftSnapshotVersionProbe(snapshots, wal),
+                                        new RaftSnapshotVersionProbe(snapshots, wal),
                                         Optional.empty()));
                             default -> Optional.empty();
                         };

@@ -24,6 +24,18 @@ public final class UpgradeCapability implements Capability {
     }
 
     @Override
+    public List<Class<?>> storedTypes() {
+        return List.of(
+                EnableDowngrade.class,
+                CancelDowngrade.class,
+                AdvanceRaftIndexAction.class,
+                RaftSnapshotVersionProbe.class,
+                V2StoreEmptyProbe.class,
+                WalV2RequestProbe.class,
+                BinaryVersionProbe.class);
+    }
+
+    @Override
     public Facts gatherRequested(Facts gathered, List<HostFactRequest> requests, FactSources sources) {
         var facts = ClusterFacts.from(gathered);
         boolean withKubelets = false;

@@ -13,8 +13,8 @@ import dev.runbook.engine.runtime.plan.SamplePlans;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.ContainerAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.containers.ContainerAction;
+import dev.runbook.etcd.cluster.containers.StopContainers;
 import dev.runbook.etcd.cluster.facts.CertificateFacts;
 import dev.runbook.etcd.cluster.facts.CertificateFile;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -23,6 +23,7 @@ import dev.runbook.etcd.cluster.facts.ManifestDirectory;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.model.KubeadmFiles;
 import dev.runbook.etcd.cluster.planning.FollowUpTasks;
+import dev.runbook.etcd.cluster.probes.KubeletHeartbeatProbe;
 import dev.runbook.etcd.operations.certificates.CertificateFileCollector;
 import dev.runbook.etcd.operations.certificates.CertificateRenewalRequest;
 import dev.runbook.etcd.operations.certificates.CertificateRenewer;
@@ -109,8 +110,7 @@ class CertificateRenewalTest {
         assertThat(CONTROL_PLANE)
                 .allSatisfy(host -> assertThat(actions(plan, host)).noneMatch(Action::changesHostState));
         assertThat(actions(plan, "cp1"))
-                .map(action ->
-                        ((ControlPlaneProbe.KubeletHeartbeatProbe) ((WaitForProbeAction) action).probe()).nodes())
+                .map(action -> ((KubeletHeartbeatProbe) ((WaitForProbeAction) action).probe()).nodes())
                 .containsExactly(List.of(WORKER), List.of());
     }
 
@@ -167,8 +167,8 @@ class CertificateRenewalTest {
         assertThat(plan(365).steps())
                 .filteredOn(step -> step.type().equals("restart-static-pods"))
                 .flatMap(step -> step.actionsOn("cp1"))
-                .filteredOn(ContainerAction.StopContainers.class::isInstance)
-                .map(stop -> ((ContainerAction.StopContainers) stop).containers())
+                .filteredOn(StopContainers.class::isInstance)
+                .map(stop -> ((StopContainers) stop).containers())
                 .containsExactly(List.of("kube-vip"));
     }
 

@@ -9,13 +9,13 @@ import dev.runbook.engine.runtime.plan.SamplePlans;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimeCalculator;
 import dev.runbook.etcd.cluster.downtime.ApiDowntimePhase;
 import dev.runbook.etcd.cluster.downtime.EstimatedApiDowntime;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.cluster.simulation.ControlPlaneFault;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -92,8 +92,8 @@ class RestoreDowntimeTest {
         assertThat(plan.steps().stream()
                         .flatMap(step -> step.hosts().values().stream())
                         .flatMap(host -> host.actions().stream()))
-                .noneMatch(action -> action instanceof WaitForProbeAction wait
-                        && wait.probe() instanceof ControlPlaneProbe.PeerPortOpenProbe);
+                .noneMatch(action ->
+                        action instanceof WaitForProbeAction wait && wait.probe() instanceof PeerPortOpenProbe);
         assertThat(EstimatedApiDowntime.of(plan, Optional.empty()).orElseThrow().phases())
                 .containsEntry(ApiDowntimePhase.START_MEMBERS, Duration.ofSeconds(30))
                 .containsEntry(ApiDowntimePhase.VERIFY, Duration.ofSeconds(12));

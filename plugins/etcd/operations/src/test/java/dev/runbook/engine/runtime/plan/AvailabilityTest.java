@@ -11,14 +11,15 @@ import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Problem;
-import dev.runbook.etcd.cluster.action.ContainerAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.availability.ControlPlaneAvailability;
 import dev.runbook.etcd.cluster.availability.ControlPlaneAvailabilityCheck;
+import dev.runbook.etcd.cluster.containers.StopContainers;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.model.DowntimeCodes;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,8 +135,8 @@ class AvailabilityTest {
         var actions = plan(facts, PATCH_ETCD).steps().getFirst().actionsOn("cp2");
 
         assertThat(actions.stream().filter(action -> action.direction().appliesToNormalRun()))
-                .filteredOn(ContainerAction.StopContainers.class::isInstance)
-                .flatMap(stop -> ((ContainerAction.StopContainers) stop).containers())
+                .filteredOn(StopContainers.class::isInstance)
+                .flatMap(stop -> ((StopContainers) stop).containers())
                 .containsExactly("kube-apiserver", "etcd");
         assertThat(actions.getLast().describe()).contains("/readyz");
     }
@@ -253,12 +254,12 @@ class AvailabilityTest {
             for (var step : List.of(PATCH_ETCD, "- restart-etcd:")) {
                 assertThat(plan(SampleFacts.stacked(size), step).warnings())
                         .extracting(Problem::code)
-                        .containsExactly(ControlPlaneAvailabilityCheck.ETCD_DOWNTIME);
+                        .containsExactly(DowntimeCodes.ETCD_DOWNTIME);
             }
         }
         assertThat(plan(SampleFacts.stacked(1), PATCH_API).warnings())
                 .extracting(Problem::code)
-                .containsExactly(ControlPlaneAvailabilityCheck.API_DOWNTIME);
+                .containsExactly(DowntimeCodes.API_DOWNTIME);
         assertThat(plan(SampleFacts.stacked(2), PATCH_API).warnings()).isEmpty();
     }
 
@@ -293,8 +294,7 @@ class AvailabilityTest {
 
     private static boolean isHealthCheck(Action action) {
         return action instanceof WaitForProbeAction await
-                && (await.probe() instanceof ControlPlaneProbe.MemberStateProbe
-                        || await.probe() instanceof Probe.HttpsHealthProbe);
+                && (await.probe() instanceof MemberStateProbe || await.probe() instanceof Probe.HttpsHealthProbe);
     }
 
     private static List<List<String>> actingHosts(Plan plan) {

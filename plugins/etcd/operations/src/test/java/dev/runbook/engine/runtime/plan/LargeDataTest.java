@@ -9,11 +9,14 @@ import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
-import dev.runbook.etcd.cluster.action.StreamSnapshot;
+import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.probes.AuthenticatedApiRequestProbe;
+import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
+import dev.runbook.etcd.cluster.probes.MemberStateProbe;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,11 +40,11 @@ class LargeDataTest {
     private static boolean readsData(Action action) {
         if (action instanceof WaitForProbeAction wait) {
             var probe = wait.probe();
-            return probe instanceof ControlPlaneProbe.MemberStateProbe
-                    || probe instanceof ControlPlaneProbe.AuthenticatedApiRequestProbe
+            return probe instanceof MemberStateProbe
+                    || probe instanceof AuthenticatedApiRequestProbe
                     || probe instanceof Probe.HttpsHealthProbe;
         }
-        return action instanceof EtcdDataAction.RestoreSnapshot;
+        return action instanceof RestoreSnapshot;
     }
 
     /** While one host saves the safety snapshot, the other hosts receive their new data. */
@@ -90,9 +93,9 @@ class LargeDataTest {
     @ValueSource(strings = {"restore.yml", "drill.yml"})
     void queriesEachMemberHashOnlyOnce(String name) throws IOException {
         assertThat(probes(plan(name, "stacked")))
-                .noneMatch(ControlPlaneProbe.MemberConsistencyProbe.class::isInstance)
-                .anyMatch(ControlPlaneProbe.BestEffortConsistencyProbe.class::isInstance)
-                .filteredOn(probe -> probe instanceof ControlPlaneProbe.MemberStateProbe is
+                .noneMatch(MemberConsistencyProbe.class::isInstance)
+                .anyMatch(BestEffortConsistencyProbe.class::isInstance)
+                .filteredOn(probe -> probe instanceof MemberStateProbe is
                         && is.expected().hash().isPresent())
                 .hasSize(3);
     }
@@ -107,9 +110,8 @@ class LargeDataTest {
             """;
 
         assertThat(probes(plans.requirePlan(steps.formatted(false))))
-                .noneMatch(ControlPlaneProbe.MemberConsistencyProbe.class::isInstance);
-        assertThat(probes(plans.requirePlan(steps.formatted(true))))
-                .anyMatch(ControlPlaneProbe.MemberConsistencyProbe.class::isInstance);
+                .noneMatch(MemberConsistencyProbe.class::isInstance);
+        assertThat(probes(plans.requirePlan(steps.formatted(true)))).anyMatch(MemberConsistencyProbe.class::isInstance);
         assertThatThrownBy(() -> plans.requirePlan(steps.formatted("true, members: quorum")))
                 .hasMessageContaining("it requires `etcd: true` and `members: all`");
     }

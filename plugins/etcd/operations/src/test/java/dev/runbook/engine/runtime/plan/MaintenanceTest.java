@@ -10,18 +10,20 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.jinja.JinjaCondition;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.MaintenanceAction;
-import dev.runbook.etcd.cluster.action.MembershipAction;
+import dev.runbook.etcd.cluster.etcdctl.DisarmNoSpaceAlarm;
+import dev.runbook.etcd.cluster.etcdctl.MoveLeader;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.planning.FollowUpTasks;
+import dev.runbook.etcd.cluster.probes.MetricThresholdProbe;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.core.metrics.EtcdMetric;
 import dev.runbook.etcd.core.objects.DatabaseSpaceUsage;
+import dev.runbook.etcd.operations.maintenance.CompactHistory;
+import dev.runbook.etcd.operations.maintenance.DefragmentMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +49,7 @@ class MaintenanceTest {
         var plan = SamplePlans.requirePlan(
                 planMakeRoom(editAllHosts(FULL, withDataField("freeBytes", 15 * MIB)), MIB / 2));
 
-        assertThat(actions(plan, MaintenanceAction.DefragmentMember.class)).hasSize(3);
+        assertThat(actions(plan, DefragmentMember.class)).hasSize(3);
         assertThat(errors(planMakeRoom(editAllHosts(FULL, withDataField("freeBytes", 15 * MIB)), 16 * MIB)))
                 .extracting(Problem::code)
                 .containsOnly("no-space");
@@ -55,10 +57,8 @@ class MaintenanceTest {
 
     @Test
     void compactsDatabaseOnlyWhenOutOfSpaceAlarmIsActive() throws IOException {
-        assertThat(actions(planMaintain(HEALTHY), MaintenanceAction.CompactHistory.class))
-                .isEmpty();
-        assertThat(actions(planMaintain(FULL), MaintenanceAction.CompactHistory.class))
-                .hasSize(3);
+        assertThat(actions(planMaintain(HEALTHY), CompactHistory.class)).isEmpty();
+        assertThat(actions(planMaintain(FULL), CompactHistory.class)).hasSize(3);
     }
 
     @Test
@@ -75,11 +75,10 @@ class MaintenanceTest {
     /** Returns whether databases of the given size pass every size check that precedes disarming the NOSPACE alarm. */
     private static boolean wouldDisarmAlarm(Plan plan, double sizeMib, double quotaMib) {
         for (var action : actions(plan, Action.class)) {
-            if (action instanceof MaintenanceAction.DisarmNoSpaceAlarm) {
+            if (action instanceof DisarmNoSpaceAlarm) {
                 return true;
             }
-            if (action instanceof WaitForProbeAction await
-                    && await.probe() instanceof ControlPlaneProbe.MetricThresholdProbe probe) {
+            if (action instanceof WaitForProbeAction await && await.probe() instanceof MetricThresholdProbe probe) {
                 for (var limit : probe.limits()) {
                     if (!limit.warn()
                             && !JinjaCondition.parse(limit.condition(), EtcdMetric.createSampleValues())
@@ -121,8 +120,8 @@ class MaintenanceTest {
 
         var plan = SamplePlans.requirePlan(planMakeRoom(facts, MIB, "allow=member-unavailable"));
 
-        assertThat(actions(plan, MaintenanceAction.DefragmentMember.class)).hasSize(2);
-        assertThat(actions(plan, MaintenanceAction.DisarmNoSpaceAlarm.class)).hasSize(1);
+        assertThat(actions(plan, DefragmentMember.class)).hasSize(2);
+        assertThat(actions(plan, DisarmNoSpaceAlarm.class)).hasSize(1);
         assertThat(plan.steps())
                 .allSatisfy(step -> assertThat(step.actionsOn("cp1")).isEmpty());
         assertThat(actions(plan, Action.class))
@@ -138,10 +137,10 @@ class MaintenanceTest {
 
     @Test
     void limitsDefragmentationTimeOnEveryMemberExceptTheLast() throws IOException {
-        assertThat(actions(planMaintain(HEALTHY, "rule=db_size > 0"), MaintenanceAction.DefragmentMember.class))
+        assertThat(actions(planMaintain(HEALTHY, "rule=db_size > 0"), DefragmentMember.class))
                 .extracting(action -> action.longestPause().isPresent())
                 .containsExactly(true, true, false);
-        assertThat(actions(SamplePlans.requirePlan(planMakeRoom(FULL, MIB)), MaintenanceAction.DefragmentMember.class))
+        assertThat(actions(SamplePlans.requirePlan(planMakeRoom(FULL, MIB)), DefragmentMember.class))
                 .allMatch(action -> action.longestPause().isEmpty());
     }
 
@@ -149,11 +148,11 @@ class MaintenanceTest {
     void transfersLeadershipAndWaitsBetweenMembersOnASlowDisk() throws IOException {
         var plan = planMaintain(HEALTHY, "rule=db_size > 0", "slow_disk=true");
 
-        assertThat(actions(plan, MembershipAction.MoveLeader.class)).hasSize(3);
+        assertThat(actions(plan, MoveLeader.class)).hasSize(3);
         assertThat(actions(plan, RunCommandAction.class))
                 .extracting(Action::describe)
                 .containsExactly("wait 30 s for clients to recover", "wait 30 s for clients to recover");
-        assertThat(actions(plan, MaintenanceAction.DefragmentMember.class))
+        assertThat(actions(plan, DefragmentMember.class))
                 .allMatch(action -> action.longestPause().isEmpty());
     }
 

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.facts.FileFacts;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.DirectoryFacts;
 import dev.runbook.etcd.cluster.facts.OnDemandFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.facts.VersionFacts;
 import dev.runbook.etcd.cluster.planning.FollowUpTasks;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +36,7 @@ class PreUpgradeManifestsTest {
                 .flatMap(step -> step.actionsOn("cp1").stream());
 
         assertThat(actions)
-                .filteredOn(EtcdDataAction.RestoreSnapshot.class::isInstance)
+                .filteredOn(RestoreSnapshot.class::isInstance)
                 .singleElement()
                 .asString()
                 .contains("etcd:3.5.12-0");

@@ -6,11 +6,11 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.WaitForProbeAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.probes.AuthenticatedApiRequestProbe;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +33,7 @@ class ReadyAfterRollbackTest {
         return plan.steps().getFirst().hosts().values().iterator().next().actions().stream()
                 .filter(action -> action instanceof WaitForProbeAction await
                         && (await.probe() instanceof Probe.HttpsHealthProbe
-                                || await.probe() instanceof ControlPlaneProbe.AuthenticatedApiRequestProbe))
+                                || await.probe() instanceof AuthenticatedApiRequestProbe))
                 .toList();
     }
 

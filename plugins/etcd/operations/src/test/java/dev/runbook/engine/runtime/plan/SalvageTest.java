@@ -3,16 +3,17 @@ package dev.runbook.engine.runtime.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.etcd.cluster.action.TemporaryClusterAction;
-import dev.runbook.etcd.cluster.action.VerifyLogUnchangedAction;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.model.MemberDataFiles;
+import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.SampledWrite;
 import dev.runbook.etcd.operations.restore.LostQuorumGuard;
+import dev.runbook.etcd.operations.restore.SaveTemporaryMemberData;
+import dev.runbook.etcd.operations.restore.TemporaryClusterAction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -186,11 +187,11 @@ class SalvageTest {
                 .isPresent();
     }
 
-    private TemporaryClusterAction.Fallback planFallback(ClusterFacts facts, String fields) throws IOException {
+    private SaveTemporaryMemberData.Fallback planFallback(ClusterFacts facts, String fields) throws IOException {
         return SamplePlans.requirePlan(planSalvage(facts, fields)).steps().getFirst().hosts().values().stream()
                 .flatMap(host -> host.actions().stream())
-                .filter(TemporaryClusterAction.SaveTemporaryMemberData.class::isInstance)
-                .map(action -> ((TemporaryClusterAction.SaveTemporaryMemberData) action).fallback())
+                .filter(SaveTemporaryMemberData.class::isInstance)
+                .map(action -> ((SaveTemporaryMemberData) action).fallback())
                 .findFirst()
                 .orElseThrow();
     }

@@ -5,12 +5,12 @@ import static dev.runbook.etcd.cluster.facts.FactEdits.editHost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.etcd.cluster.action.EtcdDataAction;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -153,11 +153,9 @@ class UnreachableMembersTest {
         assertThat(notes(plan, 2, "cp1"))
                 .anySatisfy(note -> assertThat(note).contains("could not be determined", "100000000 revisions"));
         assertThat(plan.steps().get(2).actionsOn("cp1"))
-                .filteredOn(EtcdDataAction.RestoreSnapshot.class::isInstance)
-                .allSatisfy(action -> assertThat(((EtcdDataAction.RestoreSnapshot) action)
-                                .member()
-                                .bump()
-                                .orElse(0))
+                .filteredOn(RestoreSnapshot.class::isInstance)
+                .allSatisfy(action -> assertThat(
+                                ((RestoreSnapshot) action).member().bump().orElse(0))
                         .isGreaterThanOrEqualTo(100_000_000));
     }
 

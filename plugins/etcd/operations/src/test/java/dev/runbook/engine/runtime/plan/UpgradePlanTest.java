@@ -11,8 +11,6 @@ import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.facts.FileFacts;
-import dev.runbook.etcd.cluster.action.AdvanceRaftIndexAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
@@ -20,6 +18,12 @@ import dev.runbook.etcd.cluster.facts.MemberConfigSource;
 import dev.runbook.etcd.cluster.facts.OnDemandFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.facts.VersionFacts;
+import dev.runbook.etcd.cluster.probes.MemberRollbackSafetyProbe;
+import dev.runbook.etcd.cluster.probes.MemberVersionProbe;
+import dev.runbook.etcd.operations.upgrade.AdvanceRaftIndexAction;
+import dev.runbook.etcd.operations.upgrade.RaftSnapshotVersionProbe;
+import dev.runbook.etcd.operations.upgrade.V2StoreEmptyProbe;
+import dev.runbook.etcd.operations.upgrade.WalV2RequestProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,14 +96,10 @@ class UpgradePlanTest {
 
         for (var host : List.of("cp1", "cp2", "cp3")) {
             assertThat(actions(plan, "upgrade-etcd", host))
-                    .anyMatch(action -> action
-                                    instanceof
-                                    WaitForProbeAction(
-                                            ControlPlaneProbe.MemberRollbackSafetyProbe probe,
-                                            var _,
-                                            var when)
-                            && when == ActionExecutionPhase.BACKWARD
-                            && probe.version().equals("3.5"));
+                    .anyMatch(action ->
+                            action instanceof WaitForProbeAction(MemberRollbackSafetyProbe probe, var _, var when)
+                                    && when == ActionExecutionPhase.BACKWARD
+                                    && probe.version().equals("3.5"));
         }
     }
 
@@ -193,7 +193,7 @@ class UpgradePlanTest {
     void savesRaftSnapshotOnlyOnMembersNotReadyForEtcd37() throws IOException {
         var facts = withFailedProbes(
                 editHost(staticPodCluster("3.6.14"), "cp2", FactEdits.withFlag("snapshot-count", "500")),
-                new ControlPlaneProbe.RaftSnapshotVersionProbe(SNAPSHOTS, WAL));
+                new RaftSnapshotVersionProbe(SNAPSHOTS, WAL));
 
         var plan = SamplePlans.requirePlan(planUpgrade(facts, "version=3.7.1"));
 
@@ -204,8 +204,7 @@ class UpgradePlanTest {
     @Test
     void rejectsUpgradeToEtcd36WhenV2KeysExist() throws IOException {
         assertThat(errors(planUpgrade(
-                        withFailedProbes(
-                                staticPodCluster("3.5.30"), new ControlPlaneProbe.V2StoreEmptyProbe(SNAPSHOTS)),
+                        withFailedProbes(staticPodCluster("3.5.30"), new V2StoreEmptyProbe(SNAPSHOTS)),
                         "version=3.6.14")))
                 .map(Problem::code)
                 .containsExactly("v2-data");
@@ -214,9 +213,7 @@ class UpgradePlanTest {
     @Test
     void checksAgainThatV2StoreIsEmptyIfWalContainsV2Requests() throws IOException {
         var facts = withFailedProbes(
-                staticPodCluster("3.5.30"),
-                new ControlPlaneProbe.V2StoreEmptyProbe(SNAPSHOTS),
-                new ControlPlaneProbe.WalV2RequestProbe(WAL));
+                staticPodCluster("3.5.30"), new V2StoreEmptyProbe(SNAPSHOTS), new WalV2RequestProbe(WAL));
 
         var plan = SamplePlans.requirePlan(planUpgrade(facts, "version=3.6.14"));
 
@@ -300,8 +297,7 @@ class UpgradePlanTest {
 
     private static Stream<String> awaitedVersions(Stream<Action> actions, ActionExecutionPhase direction) {
         return actions.flatMap(action ->
-                action instanceof WaitForProbeAction(ControlPlaneProbe.MemberVersionProbe runs, var _, var when)
-                                && when == direction
+                action instanceof WaitForProbeAction(MemberVersionProbe runs, var _, var when) && when == direction
                         ? Stream.of(runs.version())
                         : Stream.empty());
     }

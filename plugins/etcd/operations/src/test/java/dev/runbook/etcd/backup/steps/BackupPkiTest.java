@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.engine.formats.text.ProblemFormatter;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.plan.SamplePlans;
-import dev.runbook.etcd.cluster.action.BackupAction;
+import dev.runbook.etcd.backup.actions.BackupAction;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import java.io.IOException;

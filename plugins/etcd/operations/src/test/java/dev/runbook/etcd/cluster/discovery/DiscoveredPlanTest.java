@@ -15,7 +15,7 @@ import dev.runbook.engine.runtime.simulator.SimulatedQueryExecutor;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.StreamSnapshot;
+import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.discovery.InventoryRenderer.ConnectionVariable;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;

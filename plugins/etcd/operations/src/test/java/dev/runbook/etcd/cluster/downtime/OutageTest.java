@@ -13,9 +13,11 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
-import dev.runbook.etcd.cluster.action.ContainerAction;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
+import dev.runbook.etcd.cluster.containers.ContainerRunningProbe;
+import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
+import dev.runbook.etcd.cluster.containers.StopContainers;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.probes.AuthenticatedApiRequestProbe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -33,13 +35,13 @@ class OutageTest {
 
     private static final Probe.HttpsHealthProbe READY =
             new Probe.HttpsHealthProbe("192.0.2.11", 6443, "/readyz", Optional.empty());
-    private static final Action CHECK = new WaitForProbeAction(
-            new ControlPlaneProbe.StartupRequirementsProbe(List.of()), LIMIT, ActionExecutionPhase.FORWARD);
-    private static final Action ROLLBACK_CHECK = new WaitForProbeAction(
-            new ControlPlaneProbe.ContainerRunningProbe("kube-apiserver"), LIMIT, ActionExecutionPhase.BACKWARD);
+    private static final Action CHECK =
+            new WaitForProbeAction(new StartupRequirementsProbe(List.of()), LIMIT, ActionExecutionPhase.FORWARD);
+    private static final Action ROLLBACK_CHECK =
+            new WaitForProbeAction(new ContainerRunningProbe("kube-apiserver"), LIMIT, ActionExecutionPhase.BACKWARD);
     private static final Action MOVE = new FileAction.MovePath("/live.yaml", "/parked.yaml");
-    private static final Action STOP = new ContainerAction.StopContainers(
-            KUBELET, List.of("kube-apiserver"), Duration.ofSeconds(2), ActionExecutionPhase.FORWARD);
+    private static final Action STOP =
+            new StopContainers(KUBELET, List.of("kube-apiserver"), Duration.ofSeconds(2), ActionExecutionPhase.FORWARD);
 
     @Test
     void measuresDowntimeFromWhenApiServerContainerIsStopped() {
@@ -116,8 +118,8 @@ class OutageTest {
 
     @Test
     void endsDowntimeWhenAuthenticatedRequestOrReadinessCheckSucceeds() {
-        var serves = new ControlPlaneProbe.AuthenticatedApiRequestProbe(
-                READY, new EtcdConnectionConfig.ClientCertificate("/c.crt", "/c.key"));
+        var serves =
+                new AuthenticatedApiRequestProbe(READY, new EtcdConnectionConfig.ClientCertificate("/c.crt", "/c.key"));
         assertThat(describeDowntimeAfterStart("", serves, READY))
                 .isEqualTo("4 s: API downtime ended when the last API server accepted an authenticated request.");
         assertThat(describeDowntimeAfterStart("403", serves, READY))

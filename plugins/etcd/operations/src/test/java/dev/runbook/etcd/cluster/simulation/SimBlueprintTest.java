@@ -11,7 +11,7 @@ import dev.runbook.engine.runtime.simulator.SimulationContext;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.StreamSnapshot;
+import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFactsFingerprint;

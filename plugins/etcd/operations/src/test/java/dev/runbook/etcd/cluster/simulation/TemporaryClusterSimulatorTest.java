@@ -1,7 +1,7 @@
 package dev.runbook.etcd.cluster.simulation;
 
 import dev.runbook.engine.transport.Node;
-import dev.runbook.etcd.cluster.action.execution.TemporaryDirectoryShellTest;
+import dev.runbook.etcd.operations.restore.TemporaryDirectoryShellTest;
 import java.time.Instant;
 import java.util.List;
 

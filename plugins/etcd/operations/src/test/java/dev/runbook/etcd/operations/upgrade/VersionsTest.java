@@ -7,14 +7,13 @@ import dev.runbook.api.action.ProbeResult;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
-import dev.runbook.etcd.cluster.action.execution.MemberProbes;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.probes.MemberRollbackSafetyProbe;
 import dev.runbook.etcd.cluster.simulation.SimulatedCluster;
 import java.util.List;
 import java.util.Map;
@@ -71,13 +70,12 @@ class VersionsTest {
         var members = facts.members().stream()
                 .map(MemberFacts::buildRemoteConnectionConfig)
                 .toList();
-        var probes = new MemberProbes(access -> {
+        var probe = new MemberRollbackSafetyProbe(members.getFirst(), members.subList(1, 3), version);
+        return probe.check(access -> {
             if (List.of(down.split(" ")).contains(access.host())) {
                 throw new MemberUnreachableException("connection refused");
             }
             return EtcdMemberClient.open(fleet.node("cp1"), access);
         });
-        return probes.checkMemberCanRollBack(
-                new ControlPlaneProbe.MemberRollbackSafetyProbe(members.getFirst(), members.subList(1, 3), version));
     }
 }

@@ -10,7 +10,7 @@ import dev.runbook.engine.formats.text.PathGlob;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.runtime.facts.FileFacts;
 import dev.runbook.engine.transport.Node;
-import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
+import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
@@ -130,7 +130,7 @@ public final class HostFactCollector {
                 collectAvailableBinaries(),
                 manifests,
                 units,
-                host.getResult(new ControlPlaneQuery.RunningContainersQuery(), HostQueryResult.ContainerList.class)
+                host.getResult(new RunningContainersQuery(), HostQueryResult.ContainerList.class)
                         .map(HostQueryResult.ContainerList::containers)
                         .orElse(List.of()),
                 member,
@@ -144,7 +144,7 @@ public final class HostFactCollector {
     }
 
     public static String buildHint(HostQuery query) {
-        return query instanceof ControlPlaneQuery.RunningContainersQuery
+        return query instanceof RunningContainersQuery
                 ? "make sure that the login user or the become user can run `crictl ps` on this host. If the container"
                         + " runtime is not running, start it with `systemctl start containerd` (or the CRI-O unit). Do"
                         + " not start the runtime if it was stopped on purpose to keep an old etcd member from starting"
@@ -166,7 +166,7 @@ public final class HostFactCollector {
         listUnitNames().forEach(unit -> queries.addAll(buildUnitQueries(unit)));
         queries.addAll(ManifestFactCollector.buildManifestQueries(KubeadmFiles.MANIFESTS));
         MODIFIED_DIRECTORIES.forEach(directory -> queries.add(new HostQuery.RealPathQuery(directory)));
-        queries.add(new ControlPlaneQuery.RunningContainersQuery());
+        queries.add(new RunningContainersQuery());
         return queries;
     }
 

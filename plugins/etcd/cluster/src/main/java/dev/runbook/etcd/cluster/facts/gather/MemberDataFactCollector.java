@@ -37,7 +37,7 @@ public final class MemberDataFactCollector {
     private final String directory;
     private final String walDirectory;
 
-    MemberDataFactCollector(CachingHostQueryClient host, String directory, Optional<String> walDirectory) {
+    public MemberDataFactCollector(CachingHostQueryClient host, String directory, Optional<String> walDirectory) {
         this.host = host;
         this.directory = directory;
         this.walDirectory = walDirectory.orElse(directory + "/member/wal");
@@ -50,7 +50,7 @@ public final class MemberDataFactCollector {
         }
     }
 
-    MemberDataOnDisk collect() throws NodeUnreachableException {
+    public MemberDataOnDisk collect() throws NodeUnreachableException {
         try {
             return read();
         } catch (IncompleteDataException | CorruptPageException e) {

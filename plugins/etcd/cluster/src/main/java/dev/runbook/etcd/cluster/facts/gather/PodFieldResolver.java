@@ -5,7 +5,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
-import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
+import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
 import dev.runbook.etcd.core.config.DownwardApiFields;
 import dev.runbook.etcd.core.config.EnvironmentFile;
@@ -48,9 +48,7 @@ public final class PodFieldResolver {
 
     /** Derives the node name from a running static pod, whose name ends with the node name. */
     private static Optional<String> findNodeNameInPods(CachingHostQueryClient host) {
-        return host
-                .getResult(new ControlPlaneQuery.RunningContainersQuery(), HostQueryResult.ContainerList.class)
-                .stream()
+        return host.getResult(new RunningContainersQuery(), HostQueryResult.ContainerList.class).stream()
                 .flatMap(running -> running.containers().stream())
                 .filter(container -> HostFactCollector.PODS.contains(container.name()))
                 .filter(container -> container.pod().startsWith(container.name() + "-"))

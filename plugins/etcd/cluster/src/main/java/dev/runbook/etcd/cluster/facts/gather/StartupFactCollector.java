@@ -6,8 +6,8 @@ import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.transport.Node;
-import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
 import dev.runbook.etcd.cluster.configcheck.HostResources;
+import dev.runbook.etcd.cluster.containers.StartupRequirementQuery;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.EncryptionConfigFile;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
@@ -194,7 +194,7 @@ public final class StartupFactCollector {
         }
         var results = node.query(
                 all.stream()
-                        .map(need -> (HostQuery) new ControlPlaneQuery.StartupRequirementQuery(need))
+                        .map(need -> (HostQuery) new StartupRequirementQuery(need))
                         .toList(),
                 DEADLINE);
         var lacks = new HashMap<StartupRequirement, String>();

@@ -5,9 +5,9 @@ import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
+import dev.runbook.etcd.cluster.probes.PeerPortOpenProbe;
 import dev.runbook.etcd.core.identity.PeerUrl;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,9 +53,7 @@ public final class UnreachableMemberCheck {
 
     private static boolean isPeerPortResponding(Node node, PeerUrl url) {
         try {
-            return node.evaluateProbe(
-                            new ControlPlaneProbe.PeerPortOpenProbe(url.host(), url.port(), url.usesTls()),
-                            PROBE_TIMEOUT)
+            return node.evaluateProbe(new PeerPortOpenProbe(url.host(), url.port(), url.usesTls()), PROBE_TIMEOUT)
                     instanceof ProbeResult.ProbeSuccess;
         } catch (NodeUnreachableException e) {
             // The host that runs the probe has become unreachable. A later check reports that error before the run

@@ -2,13 +2,18 @@ package dev.runbook.etcd.cluster.facts.gather;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.transport.Node;
-import dev.runbook.etcd.cluster.action.ControlPlaneQuery;
 import dev.runbook.etcd.cluster.client.MemberConnector;
+import dev.runbook.etcd.cluster.containers.ContainerLogQuery;
+import dev.runbook.etcd.cluster.containers.RunningContainersQuery;
+import dev.runbook.etcd.cluster.containers.StartupRequirementQuery;
 import dev.runbook.etcd.cluster.facts.HostFacts;
+import dev.runbook.etcd.cluster.kubeadm.KubeadmConfigQuery;
+import dev.runbook.etcd.cluster.wal.OpenWalFilesQuery;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -128,10 +133,10 @@ public record FakeHost(
                     HostQuery.FileSystemQuery _,
                     HostQuery.MountStateQuery _,
                     HostQuery.UnitLogQuery _,
-                    ControlPlaneQuery.OpenWalFilesQuery _,
-                    ControlPlaneQuery.ContainerLogQuery _,
+                    OpenWalFilesQuery _,
+                    ContainerLogQuery _,
                     HostQuery.ServingCertificatesQuery _,
-                    ControlPlaneQuery.KubeadmConfigQuery _ -> new HostQueryResult.NotFoundResult();
+                    KubeadmConfigQuery _ -> new HostQueryResult.NotFoundResult();
             case HostQuery.SystemdUnitsByBinaryQuery(var binary) ->
                 new HostQueryResult.NameList(units.entrySet().stream()
                         .filter(unit -> unit.getValue().contains("path=/usr/bin/" + binary + " ;"))
@@ -140,16 +145,16 @@ public record FakeHost(
             case HostQuery.SystemdUnitPropertiesQuery(var unit, var _) -> unitProperties(unit);
             case HostQuery.BinaryLookupQuery(var binary, var _) ->
                 Optional.<HostQueryResult>ofNullable(tools.get(binary)).orElse(new HostQueryResult.NotFoundResult());
-            case ControlPlaneQuery.RunningContainersQuery() ->
+            case RunningContainersQuery() ->
                 new HostQueryResult.ContainerList(pods.stream()
                         .map(pod -> new HostQueryResult.ContainerInfo(
                                 "id", pod.substring(0, pod.lastIndexOf('-')), pod, "image"))
                         .toList());
             case HostQuery.FreeSpaceQuery _, HostQuery.DirectorySizeQuery _ -> new HostQueryResult.ByteCount(1 << 20);
             case HostQuery.RealPathQuery(var path) -> new HostQueryResult.ResolvedPath(path, Optional.empty());
-            case HostQuery.FileChecksumQuery _,
-                    HostQuery.LinkTargetQuery _,
-                    ControlPlaneQuery.StartupRequirementQuery _ -> new HostQueryResult.NotFoundResult();
+            case HostQuery.FileChecksumQuery _, HostQuery.LinkTargetQuery _, StartupRequirementQuery _ ->
+                new HostQueryResult.NotFoundResult();
+            case PluginQuery _ -> throw new AssertionError("unexpected query: " + query);
         };
     }
 

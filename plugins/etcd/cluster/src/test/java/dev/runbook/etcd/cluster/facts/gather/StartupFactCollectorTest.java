@@ -12,8 +12,8 @@ import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.local.LocalTransport;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.client.UnreachableMemberDialer;
+import dev.runbook.etcd.cluster.containers.StartupRequirementsProbe;
 import dev.runbook.etcd.cluster.facts.ManifestDirectory;
 import dev.runbook.etcd.cluster.facts.StartupPrerequisite;
 import dev.runbook.etcd.core.client.TestPki;
@@ -186,10 +186,10 @@ class StartupFactCollectorTest {
                 .filter(found -> found.unmetReason().isEmpty())
                 .map(StartupPrerequisite::requirement)
                 .toList();
-        assertThat(node.evaluateProbe(new ControlPlaneProbe.StartupRequirementsProbe(needs), TIMEOUT))
+        assertThat(node.evaluateProbe(new StartupRequirementsProbe(needs), TIMEOUT))
                 .isEqualTo(new ProbeResult.ProbeSuccess());
         Files.delete(pki.resolve("server.key"));
-        assertThat(node.evaluateProbe(new ControlPlaneProbe.StartupRequirementsProbe(needs), TIMEOUT))
+        assertThat(node.evaluateProbe(new StartupRequirementsProbe(needs), TIMEOUT))
                 .isEqualTo(new ProbeResult.ProbeFailure(pki + "/server.key: the path does not exist"));
     }
 }

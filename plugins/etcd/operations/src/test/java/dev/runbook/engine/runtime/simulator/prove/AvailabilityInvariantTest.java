@@ -12,10 +12,10 @@ import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.SamplePlans;
 import dev.runbook.engine.runtime.simulator.InjectedFaultType;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
-import dev.runbook.etcd.cluster.action.ControlPlaneProbe;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.probes.ApiServerRedundancyProbe;
 import dev.runbook.etcd.cluster.simulation.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ class AvailabilityInvariantTest {
         var unguarded = filterActions(
                 plan,
                 action -> !(action instanceof WaitForProbeAction await
-                        && await.probe() instanceof ControlPlaneProbe.ApiServerRedundancyProbe));
+                        && await.probe() instanceof ApiServerRedundancyProbe));
 
         assertThat(violations(unguarded, hostDiesAfterStoppingItsContainer(unguarded, "cp9")))
                 .anyMatch(violation -> violation.contains("cp8 stops its API server during the rollback"));

@@ -1,0 +1,73 @@
+package dev.runbook.etcd.backup.actions;
+
+import static dev.runbook.engine.runtime.simulator.SimulatedActionResults.createFailedResult;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.StoredName;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.etcd.cluster.client.EtcdMemberClient;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
+import dev.runbook.etcd.cluster.model.BackupTarget;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
+import dev.runbook.etcd.core.client.SnapshotProgressListener;
+import dev.runbook.etcd.core.client.SnapshotTransferResult;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Streams an etcd snapshot to a backup store. {@code database} is the path of the member's database, if known. */
+@StoredName("backup.snapshot")
+public record BackUpSnapshot(
+        EtcdConnectionConfig access, Optional<String> database, BackupTarget target, Duration deadline)
+        implements BackupAction {
+    @Override
+    public String describe() {
+        return "back up a snapshot of " + access.url() + " to " + target;
+    }
+
+    @Override
+    public BackUpSnapshot withTarget(BackupTarget other) {
+        return new BackUpSnapshot(access, database, other, deadline);
+    }
+
+    @Override
+    public String write(BackupWriter writer, RemoteShellNode node, String run, SnapshotProgressListener progress)
+            throws IOException, NodeUnreachableException, MemberUnreachableException {
+        return writer.write(this, new SnapshotSource(node, run, this, progress));
+    }
+
+    @Override
+    public ActionResult simulateOn(SimulatedControlPlane host) {
+        try {
+            host.findStore(access);
+        } catch (MemberUnreachableException e) {
+            return createFailedResult("cannot take a snapshot from " + access.url() + ": " + e.getMessage());
+        }
+        return BackupAction.super.simulateOn(host);
+    }
+
+    private record SnapshotSource(
+            RemoteShellNode node, String run, BackUpSnapshot action, SnapshotProgressListener progress)
+            implements BackupWriter.SnapshotStreamSource {
+        @Override
+        public String host() {
+            return node.name();
+        }
+
+        @Override
+        public SnapshotTransferResult stream(OutputStream target)
+                throws IOException, NodeUnreachableException, MemberUnreachableException {
+            return node.service(TunnelledMemberConnector.class)
+                    .streamSnapshot(action.access(), action.database(), target, action.deadline(), progress);
+        }
+
+        @Override
+        public EtcdMemberClient openMember() throws NodeUnreachableException, MemberUnreachableException {
+            return EtcdMemberClient.open(node, action.access());
+        }
+    }
+}

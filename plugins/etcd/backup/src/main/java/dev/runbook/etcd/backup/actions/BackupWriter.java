@@ -1,0 +1,65 @@
+package dev.runbook.etcd.backup.actions;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.BackupStoreFile;
+import dev.runbook.engine.transport.shell.DownloadUrlProvider.DownloadUrl;
+import dev.runbook.engine.transport.shell.HostService;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.etcd.cluster.client.EtcdMemberClient;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.core.client.SnapshotTransferResult;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Optional;
+
+/** Writes the parts of a backup to a backup store. Hosts only supply the data. Implementations are thread-safe. */
+public interface BackupWriter extends HostService.Factory {
+    interface SnapshotStreamSource {
+        /** Returns the host's name in the inventory. */
+        String host();
+
+        /** Returns the ID of the run that creates the backup, or an empty string if there is no run. */
+        String run();
+
+        /** Streams a snapshot from the etcd member to the target and verifies the trailing SHA-256 checksum. */
+        SnapshotTransferResult stream(OutputStream target)
+                throws IOException, NodeUnreachableException, MemberUnreachableException;
+
+        /** Opens a client for the etcd member that is backed up. The caller must close the client. */
+        EtcdMemberClient openMember() throws NodeUnreachableException, MemberUnreachableException;
+    }
+
+    interface HostFileSource {
+        String host();
+
+        String run();
+
+        /** Streams a tar archive of the files that are backed up to the target. */
+        void stream(OutputStream target) throws IOException, NodeUnreachableException;
+    }
+
+    /**
+     * Writes the complete snapshot, verifies it by reading it back, and then writes the backup manifest.
+     *
+     * @return a one-line summary for the user
+     * @throws IOException if the store fails. The message names the store and contains no secrets.
+     */
+    String write(BackUpSnapshot action, SnapshotStreamSource source)
+            throws IOException, NodeUnreachableException, MemberUnreachableException;
+
+    /** Backs up files in the same way as {@link #write(BackUpSnapshot, SnapshotStreamSource)}. */
+    String write(BackUpFiles action, HostFileSource source) throws IOException, NodeUnreachableException;
+
+    /**
+     * Returns a temporary download URL for a backup file. Returns empty if the backup store does not support such URLs
+     * or cannot be opened.
+     */
+    default Optional<DownloadUrl> createDownloadUrl(BackupStoreFile file) {
+        return Optional.empty();
+    }
+
+    @Override
+    default HostService createService(RemoteShellNode node) {
+        return new BackupActionExecutor(node, this);
+    }
+}

@@ -1,0 +1,218 @@
+package dev.runbook.etcd.backup.writer;
+
+import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.client.EtcdMemberClient;
+import dev.runbook.etcd.cluster.client.EtcdMemberClient.MemberStatusReport;
+import dev.runbook.etcd.cluster.client.MemberComparison;
+import dev.runbook.etcd.cluster.client.MemberDialer;
+import dev.runbook.etcd.cluster.client.MemberDialer.MemberEndpoint;
+import dev.runbook.etcd.cluster.client.MemberUnreachableException;
+import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
+import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Selects the etcd member to back up over direct connections, without SSH, for example from a pod. */
+public record BackupEndpointSelector(MemberDialer dialer, Optional<MemberDialer.TlsCredentials> tls) {
+    /**
+     * The member selected for the backup.
+     *
+     * @param name the member's name in the cluster
+     * @param revision the highest revision of all members that responded
+     * @param size the approximate snapshot size in bytes
+     * @param warnings the reasons why other endpoints cannot be used or were not compared
+     */
+    public record SelectedMember(
+            EtcdConnectionConfig access, String name, long revision, long size, List<String> warnings) {
+        public SelectedMember {
+            warnings = List.copyOf(warnings);
+        }
+    }
+
+    /** The result of querying one endpoint. {@code skipReason} is empty if the member can be backed up. */
+    private record EndpointQueryResult(
+            EtcdConnectionConfig endpoint,
+            Optional<MemberStatusReport> status,
+            List<EtcdMemberClient.MemberListEntry> members,
+            Optional<String> skipReason,
+            Optional<MemberUnreachableReason> unreachableReason) {
+        boolean isLeader() {
+            return status.flatMap(MemberStatusReport::leaderId).equals(status.map(MemberStatusReport::memberId));
+        }
+    }
+
+    /**
+     * Compares the members, and selects one whose data the majority has. Prefers a follower, because taking a snapshot
+     * puts load on the member.
+     *
+     * @throws NoSuitableMemberException if no member can be backed up, or if the endpoints belong to different clusters
+     */
+    public SelectedMember selectMemberForBackup(List<EtcdConnectionConfig> endpoints) throws NoSuitableMemberException {
+        var results = List.copyOf(
+                NodeSet.runInParallel(endpoints, this::queryEndpoint).values());
+        requireSingleCluster(results);
+        var skipReasons = results.stream()
+                .flatMap(each -> each.skipReason().stream())
+                .distinct()
+                .toList();
+        var warnings = new ArrayList<>(skipReasons);
+        var majority = compareMembers(results, warnings);
+        var chosen = results.stream()
+                .filter(each -> each.skipReason().isEmpty())
+                .filter(each ->
+                        majority.isEmpty() || majority.contains(each.endpoint().url()))
+                .min(Comparator.comparing(EndpointQueryResult::isLeader))
+                .orElseThrow(() -> new NoSuitableMemberException(
+                        "no member can be backed up: " + String.join("; ", skipReasons), suggestRemedy(results)));
+        long revision = results.stream()
+                .flatMap(each -> each.status().stream())
+                .mapToLong(MemberStatusReport::revision)
+                .max()
+                .orElse(0);
+        return new SelectedMember(
+                chosen.endpoint(),
+                lookUpMemberName(chosen),
+                revision,
+                chosen.status().map(MemberStatusReport::databaseSize).orElse(0L),
+                warnings);
+    }
+
+    /**
+     * Compares the members, including those that only the member list names, because a pod often knows only the member on
+     * its own host. Returns the URLs of the majority if the members differ, and otherwise an empty list.
+     */
+    private List<String> compareMembers(List<EndpointQueryResult> given, List<String> warnings)
+            throws NoSuitableMemberException {
+        var usable = new LinkedHashMap<String, EtcdConnectionConfig>();
+        given.stream()
+                .filter(each -> each.skipReason().isEmpty())
+                .forEach(each -> usable.put(each.endpoint().url(), each.endpoint()));
+        var selectable = List.copyOf(usable.keySet());
+        for (var other : NodeSet.runInParallel(listOtherEndpoints(given), this::queryEndpoint)
+                .values()) {
+            other.skipReason()
+                    .ifPresentOrElse(
+                            reason -> warnings.add("warning: a member was not compared: " + reason),
+                            () -> usable.put(other.endpoint().url(), other.endpoint()));
+        }
+        var compared = MemberComparison.compare(
+                List.copyOf(usable.keySet()),
+                url -> dialer.dial(createDirectEndpoint(Objects.requireNonNull(usable.get(url))), Optional.empty()));
+        compared.failures().forEach(reason -> warnings.add("warning: a member was not compared: " + reason));
+        if (!compared.hasDiverged()) {
+            return List.of();
+        }
+        var majority = compared.findMajority(compared.members().size());
+        var difference = "the members have different data: " + String.join("; ", compared.describe());
+        if (Collections.disjoint(majority, selectable)) {
+            throw new NoSuitableMemberException(
+                    difference + "; no specified member belongs to a majority",
+                    "run " + SuggestedCommand.of("doctor").withInventory().inBackticks()
+                            + " to find the member with the wrong data");
+        }
+        warnings.add(
+                "warning: " + difference + ". The backup is taken from a member that agrees with the majority. Run "
+                        + SuggestedCommand.of("doctor").withInventory().inBackticks());
+        return majority;
+    }
+
+    private List<EtcdConnectionConfig> listOtherEndpoints(List<EndpointQueryResult> given) {
+        return given.stream()
+                .filter(each -> each.skipReason().isEmpty())
+                .limit(1)
+                .flatMap(first -> first.members().stream()
+                        .filter(member -> given.stream()
+                                .noneMatch(each -> member.clientUrls()
+                                                .contains(each.endpoint().url())
+                                        || each.status()
+                                                .filter(status ->
+                                                        status.memberId().equals(member.id()))
+                                                .isPresent()))
+                        .flatMap(member -> member.clientUrls().stream().limit(1))
+                        .flatMap(url -> EtcdConnectionConfig.fromUrl(
+                                url, first.endpoint().tls())
+                                .stream()))
+                .toList();
+    }
+
+    /** Returns the connection details for reaching an etcd member directly, without an SSH tunnel. */
+    MemberEndpoint createDirectEndpoint(EtcdConnectionConfig endpoint) {
+        return new MemberEndpoint(
+                endpoint.host(), endpoint.port(), endpoint, endpoint.tls().flatMap(_ -> tls));
+    }
+
+    private EndpointQueryResult queryEndpoint(EtcdConnectionConfig endpoint) {
+        try (var reader = dialer.dial(createDirectEndpoint(endpoint), Optional.empty())) {
+            var status = reader.readStatus();
+            var skipReason = status.learner()
+                    ? Optional.of("the member at " + endpoint.url() + " is a learner and may not have all the data")
+                    : status.leaderId().isEmpty()
+                            ? Optional.of(
+                                    "the member at " + endpoint.url() + " has no leader, so its data may be stale")
+                            : Optional.<String>empty();
+            return new EndpointQueryResult(
+                    endpoint,
+                    Optional.of(status),
+                    skipReason.isEmpty() ? reader.listMembers() : List.of(),
+                    skipReason,
+                    Optional.empty());
+        } catch (MemberUnreachableException e) {
+            return new EndpointQueryResult(
+                    endpoint,
+                    Optional.empty(),
+                    List.of(),
+                    Optional.of(String.valueOf(e.getMessage())),
+                    Optional.of(e.reason()));
+        }
+    }
+
+    private static String lookUpMemberName(EndpointQueryResult chosen) {
+        var id = chosen.status().map(MemberStatusReport::memberId).orElse("");
+        return chosen.members().stream()
+                .filter(member -> member.id().equals(id))
+                .map(EtcdMemberClient.MemberListEntry::name)
+                .findFirst()
+                .orElse(chosen.endpoint().host());
+    }
+
+    private static void requireSingleCluster(List<EndpointQueryResult> results) throws NoSuitableMemberException {
+        var byCluster = results.stream()
+                .filter(each -> each.status().isPresent())
+                .collect(Collectors.groupingBy(
+                        each -> each.status().orElseThrow().clusterId(),
+                        Collectors.mapping(each -> each.endpoint().url(), Collectors.joining(", "))));
+        if (byCluster.size() > 1) {
+            throw new NoSuitableMemberException(
+                    "the endpoints belong to " + byCluster.size() + " different clusters: "
+                            + byCluster.entrySet().stream()
+                                    .map(cluster -> cluster.getValue() + " in cluster " + cluster.getKey())
+                                    .sorted()
+                                    .collect(Collectors.joining("; ")),
+                    "specify endpoints from a single cluster. If these endpoints should be in the same cluster, a"
+                            + " member was restored or started separately from the others");
+        }
+    }
+
+    private static String suggestRemedy(List<EndpointQueryResult> results) {
+        if (results.stream().anyMatch(each -> each.status().isPresent())) {
+            return "start the other members, or specify their endpoints as well";
+        }
+        var unreachableReasons = results.stream()
+                .flatMap(each -> each.unreachableReason().stream())
+                .collect(Collectors.toSet());
+        return unreachableReasons.contains(MemberUnreachableReason.TLS)
+                ? "pass the CA that signed the etcd certificates and a client certificate and key that etcd trusts;"
+                        + " the endpoint must use a name or address listed in the etcd certificate"
+                : unreachableReasons.contains(MemberUnreachableReason.DENIED)
+                        ? "use the certificate of an etcd user that has the root role"
+                        : "check that etcd is running and listening on the endpoint, that the scheme (http or https)"
+                                + " is correct, and that no firewall blocks the connection";
+    }
+}

@@ -1,0 +1,32 @@
+package dev.runbook.etcd.cluster.containers;
+
+import static dev.runbook.engine.transport.shell.script.ScriptArguments.normalizePath;
+
+import dev.runbook.etcd.cluster.model.StartupRequirement;
+import java.util.List;
+
+/** Renders a component's startup prerequisite as arguments for {@code prerequisites.sh}. */
+final class PrerequisiteScriptRenderer {
+    private PrerequisiteScriptRenderer() {}
+
+    static List<String> render(StartupRequirement need) {
+        return switch (need) {
+            case StartupRequirement.RequiredPath at ->
+                List.of(
+                        switch (at.fileType()) {
+                            case FILE -> "file";
+                            case PLAIN_FILE -> "regular-file";
+                            case FOLDER -> "directory";
+                            case FOLDER_OR_NOTHING -> "optional-directory";
+                            case FILE_OR_NOTHING -> "optional-file";
+                            case SOCKET -> "socket";
+                            case CHARACTER_DEVICE -> "character-device";
+                            case BLOCK_DEVICE -> "block-device";
+                            case PROGRAM -> "executable";
+                        },
+                        normalizePath(at.path()),
+                        at.user().orElse(""));
+            case StartupRequirement.RequiredImage image -> List.of("image", image.name(), "");
+        };
+    }
+}

@@ -1,0 +1,69 @@
+# The operations on a running cluster that several capabilities use.
+# Every function takes the etcdctl command and its flags as the last arguments.
+
+# Transfers leadership. The field output of `etcdctl endpoint status` shows the member ID and the leader ID in decimal.
+rb_move_leader() { # container seconds from-decimal to-hex command...
+    rb_begin_change "$1" "$2"
+    rb_from=$3
+    rb_to=$4
+    shift 4
+    while :; do
+        rb_run_etcdctl "$@" endpoint status -w fields
+        case "$rb_out
+" in
+            *"\"Leader\" : $rb_from
+"*)
+                rb_tried=yes
+                rb_run_etcdctl "$@" move-leader "$rb_to"
+                [ "$rb_code" != 0 ] || rb_end_change
+                ;;
+            *'"Leader" : 0
+'*) rb_out="the cluster has no leader" ;;
+            *'"Leader" : '*) rb_end_change ;;
+        esac
+        rb_retry_change
+    done
+}
+
+rb_disarm_no_space() { # container seconds command...
+    rb_begin_change "$1" "$2"
+    shift 2
+    while :; do
+        rb_run_etcdctl "$@" alarm list
+        case $rb_code:$rb_out in
+            0:*CORRUPT*) rb_refuse "a CORRUPT alarm is active and would also be disarmed" ;;
+            0:*NOSPACE*)
+                rb_tried=yes
+                rb_run_etcdctl "$@" alarm disarm
+                [ "$rb_code" != 0 ] || rb_end_change
+                ;;
+            0:*) rb_end_change ;;
+        esac
+        rb_retry_change
+    done
+}
+
+rb_check_write_latency() { # container seconds milliseconds command...
+    rb_begin_change "$1" "$2"
+    rb_max_latency=$3
+    shift 3
+    while :; do
+        rb_run_etcdctl "$@" --command-timeout="${rb_max_latency}ms" lease grant 5
+        case $rb_code:$rb_out in
+            0:*) exit 0 ;;
+            *"space exceeded"*) rb_fail "the write was rejected because the database quota is exceeded" ;;
+            *"deadline exceeded"*) rb_out="the write took longer than $rb_max_latency ms" ;;
+        esac
+        rb_retry_change
+    done
+}
+
+# Passes the transaction to etcdctl through a pipe, so that the values do not appear on any command line.
+rb_change_keys() { # container transaction command...
+    rb_remove_container "$1"
+    rb_transaction=$2
+    shift 2
+    rb_reset_etcdctl_environment
+    rb_out=$(printf %s "$rb_transaction" | timeout -k 5 30 "$@" --command-timeout=20s txn 2>&1 3<&- 4>&- 9>&-) ||
+        rb_fail "etcdctl txn exited with status $?: $rb_out"
+}

@@ -1,0 +1,79 @@
+# Restores snapshots. A partial result never has the final file name.
+
+rb_restore_data() { # snapshot data-dir wal-dir token mode owner container seconds command...
+    rb_snapshot=$1
+    rb_data=$2
+    rb_wal=$3
+    rb_token=$4
+    rb_mode=$5
+    rb_owner=$6
+    shift 6
+    rb_read_uptime
+    rb_restored_token=
+    [ -z "$rb_wal" ] || rb_require_private_parent "$rb_wal"
+    rb_require_private_parent "$rb_data"
+    if [ -f "$rb_data.restored" ]; then read -r rb_restored_token <"$rb_data.restored"; fi
+    if rb_exists "$rb_data"; then
+        if [ "$rb_restored_token" = "$rb_token" ]; then rb_exit_already_done; fi
+        rb_refuse "$rb_data already exists and was not created by this run"
+    fi
+    if [ "$rb_restored_token" != "$rb_token" ] || ! rb_exists "$rb_data.part"; then
+        [ -f "$rb_snapshot" ] || rb_refuse "$rb_snapshot does not exist"
+        if [ -n "$rb_wal" ] && rb_exists "$rb_wal"; then
+            # A WAL directory next to a partial result belongs to the same interrupted attempt. Any other WAL directory
+            # may still be needed.
+            rb_exists "$rb_data.part" || rb_refuse "$rb_wal already exists"
+            rb_can_resume_tool || rb_move_aside "$rb_wal"
+        fi
+        rb_can_resume_tool || rb_move_aside "$rb_data.part"
+        rb_run_tool "$@"
+        rb_mark_changed
+        rb_inodes=
+        for rb_tree in "$rb_data.part" ${rb_wal:+"$rb_wal"}; do
+            rb_require_private_parent "$rb_tree"
+            chown -R -h -- "$rb_owner" "$rb_leaf"
+            chmod -- "$rb_mode" "$rb_leaf"
+            command sync -f "$rb_leaf"
+            rb_inodes="$rb_inodes $(rb_print_data_inode "$rb_leaf")"
+        done
+        rb_require_private_parent "$rb_data"
+        printf '%s\n' "$rb_token" "$rb_inodes" >"$rb_leaf.restored"
+        sync "$rb_leaf.restored"
+    fi
+    rb_rename "$rb_leaf.part" "$rb_leaf"
+    sync .
+}
+
+# Prints an inode number that stays the same when the data is moved. The member subdirectory is preferred, because only
+# the contents move if the data directory is a mount point.
+rb_print_data_inode() { # directory
+    if [ -d "$1/member" ]; then stat -c %i -- "$1/member"; else stat -c %i -- "$1"; fi
+}
+
+# Undoes a complete or partial restore. A directory is removed only if it is the same directory that the restore wrote.
+# Anything else that now has the same name is kept.
+rb_remove_restored() { # data-dir [wal-dir]
+    # Data in a temporary directory is removed together with that directory, after the temporary members have stopped.
+    case $1 in */"runbook-scratch-$rb_run_id"/*) rb_exit_already_done ;; esac
+    rb_read_uptime
+    rb_inodes=
+    if [ -f "$1.restored" ]; then rb_inodes=$(sed -n 2p "$1.restored"); fi
+    for rb_tree; do
+        rb_require_run_path "$rb_tree"
+        { rb_enter_work_parent "$rb_tree" && [ -d "$rb_leaf" ]; } || continue
+        case " $rb_inodes " in
+            *" $(rb_print_data_inode "$rb_tree") "*) ;;
+            # A WAL directory has its final name from the start, so a WAL directory next to a partial result belongs to
+            # the same attempt.
+            *) if [ -n "$rb_inodes" ] || [ "$rb_tree" = "$1" ] || ! rb_exists "$1.part"; then continue; fi ;;
+        esac
+        rb_is_unlocked "$rb_tree/member/snap/db" >&2 || rb_fail "$rb_tree is in use"
+        rb_rename "$rb_leaf" "$rb_leaf.part.$rb_number.$rb_uptime"
+    done
+    rb_removed=
+    for rb_tree; do
+        if rb_enter_work_parent "$rb_tree"; then rb_remove_partial_files "$rb_leaf"; fi
+    done
+    if rb_enter_work_parent "$1"; then rm -f -- "$rb_leaf.restored"; fi
+    [ -n "$rb_removed" ] || rb_exit_already_done
+}
