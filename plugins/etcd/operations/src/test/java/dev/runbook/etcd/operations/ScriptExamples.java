@@ -57,11 +57,6 @@ import dev.runbook.etcd.cluster.model.StartupRequirement;
 import dev.runbook.etcd.cluster.probes.MetricThresholdProbe;
 import dev.runbook.etcd.cluster.wal.OpenWalFilesQuery;
 import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
-import dev.runbook.etcd.operations.encryption.ApiServerAccess;
-import dev.runbook.etcd.operations.encryption.RewriteEncryptedObjects;
-import dev.runbook.etcd.operations.encryption.StageEncryptionConfig;
-import dev.runbook.etcd.operations.maintenance.CompactHistory;
-import dev.runbook.etcd.operations.maintenance.DefragmentMember;
 import dev.runbook.etcd.operations.members.AddLearner;
 import dev.runbook.etcd.operations.members.PromoteLearner;
 import dev.runbook.etcd.operations.members.RemoveAddedMember;
@@ -79,13 +74,6 @@ import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import dev.runbook.etcd.operations.restore.SaveTemporaryMemberData;
 import dev.runbook.etcd.operations.restore.StartTemporaryMember;
 import dev.runbook.etcd.operations.restore.VerifyReplayAction;
-import dev.runbook.etcd.operations.upgrade.AdvanceRaftIndexAction;
-import dev.runbook.etcd.operations.upgrade.BinaryVersionProbe;
-import dev.runbook.etcd.operations.upgrade.CancelDowngrade;
-import dev.runbook.etcd.operations.upgrade.EnableDowngrade;
-import dev.runbook.etcd.operations.upgrade.RaftSnapshotVersionProbe;
-import dev.runbook.etcd.operations.upgrade.V2StoreEmptyProbe;
-import dev.runbook.etcd.operations.upgrade.WalV2RequestProbe;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,12 +82,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Provides at least one example of every action, probe and query type. */
-final class ScriptExamples {
+/** Provides an example of every action, probe and query type that no capability's own {@link ScriptContract} covers. */
+public final class ScriptExamples {
     private static final RequestedFileAttributes PRIVATE =
             new RequestedFileAttributes(Optional.of("0600"), Optional.of(0), Optional.empty());
     private static final SecretText TOKEN = new SecretText(List.of(new SecretText.SecretTextPart("token", true)));
-    private static final Duration MINUTE = Duration.ofMinutes(1);
+    public static final Duration MINUTE = Duration.ofMinutes(1);
     private static final PathAttributes FILE = PathAttributes.PRIVATE_FILE;
     private static final EtcdConnectionConfig ACCESS = new EtcdConnectionConfig(
             "127.0.0.1",
@@ -108,11 +96,11 @@ final class ScriptExamples {
                     Optional.of("/etc/kubernetes/pki/etcd/ca.crt"),
                     Optional.of(new EtcdConnectionConfig.ClientCertificate(
                             "/etc/kubernetes/pki/etcd/server.crt", "/etc/kubernetes/pki/etcd/server.key")))));
-    private static final EtcdTool.EtcdBinary IMAGE =
+    public static final EtcdTool.EtcdBinary IMAGE =
             new EtcdTool.ContainerdImageBinary("etcdutl", "registry.k8s.io/etcd:3.5.16-0");
     private static final EtcdTool.EtcdBinary BY_PODMAN =
             new EtcdTool.DockerImageBinary("etcdutl", "registry.k8s.io/etcd:3.5.16-0", "podman");
-    private static final EtcdTool.EtcdBinary HOST = new EtcdTool.HostBinary("etcdctl", "/usr/bin/etcdctl");
+    public static final EtcdTool.EtcdBinary HOST = new EtcdTool.HostBinary("etcdctl", "/usr/bin/etcdctl");
     private static final RestoredMemberSpec MEMBER = new RestoredMemberSpec(
             "cp1",
             List.of("https://10.0.0.1:2380"),
@@ -175,23 +163,7 @@ final class ScriptExamples {
                 new RemoveAddedMember(clusterAccess(HOST), "etcd4", List.of("https://10.0.0.4:2380")),
                 new RemoveMember(clusterAccess(HOST), "8211f1d0f64f3269", "etcd2"),
                 new MoveLeader(clusterAccess(HOST), "8211f1d0f64f3269", "cdf818194e3a8c32"),
-                new EnableDowngrade(clusterAccess(HOST), "3.6"),
-                new CancelDowngrade(clusterAccess(HOST)),
-                new CompactHistory(clusterAccess(HOST), 1234, MINUTE),
-                new DefragmentMember(clusterAccess(IMAGE), MINUTE, Optional.of(Duration.ofSeconds(7))),
                 new DisarmNoSpaceAlarm(clusterAccess(HOST)),
-                new AdvanceRaftIndexAction(clusterAccess(HOST).members().getFirst(), 10_001, MINUTE),
-                new StageEncryptionConfig(
-                        "/etc/keys.yaml",
-                        "/etc/.runbook-1/keys.yaml",
-                        PathAttributes.PRIVATE_FILE,
-                        StageEncryptionConfig.KeyChange.ADD,
-                        "key-1",
-                        Map.of("cp2", "/etc/keys.yaml")),
-                new RewriteEncryptedObjects(
-                        new ApiServerAccess("10.0.0.1", 6443, "/etc/ca.crt", "/etc/admin.conf"),
-                        "/etc/keys.yaml",
-                        MINUTE),
                 new CheckWriteLatency(clusterAccess(HOST), Duration.ofSeconds(1)),
                 new CreateTemporaryDirectory(SCRATCH, 1L << 30, 1L << 30, Optional.of(Instant.EPOCH)),
                 new RestoreSnapshot(
@@ -324,7 +296,7 @@ final class ScriptExamples {
                         .withAttributes(PRIVATE));
     }
 
-    private static EtcdctlConnection clusterAccess(EtcdTool.EtcdBinary etcdctl) {
+    public static EtcdctlConnection clusterAccess(EtcdTool.EtcdBinary etcdctl) {
         return new EtcdctlConnection(
                 etcdctl, List.of(ACCESS, new EtcdConnectionConfig("10.0.0.2", 2379, ACCESS.tls())));
     }
@@ -369,11 +341,7 @@ final class ScriptExamples {
                 new Probe.SystemdUnitActiveProbe("etcd.service"),
                 new Probe.SystemdUnitInactiveProbe("etcd.service"),
                 new Probe.SystemdUnitPropertyProbe("etcd.service", "ExecStart", "argv[]=/usr/bin/etcd --name=it's ;"),
-                new RaftSnapshotVersionProbe("/var/lib/etcd/member/snap", "/var/lib/etcd/member/wal"),
-                new V2StoreEmptyProbe("/var/lib/etcd/member/snap"),
-                new WalV2RequestProbe("/var/lib/etcd/member/wal"),
                 new Probe.ProcessLoadedFileProbe("kube-apiserver", "encryption-provider-config", "/etc/keys.yaml"),
-                new BinaryVersionProbe("/usr/bin/.runbook-1/etcd", "3.5.30"),
                 new Probe.ExecProbe(List.of("test", "-f", "/a b")));
     }
 

@@ -3,33 +3,22 @@ package dev.runbook.etcd.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.ClassPath;
-import dev.runbook.GoldenFiles;
 import dev.runbook.LocalBinaries;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.PathAction;
-import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
-import dev.runbook.engine.formats.text.Secrets;
-import dev.runbook.engine.transport.ActionBatch;
-import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.script.LoginShellCommandBuilder;
-import dev.runbook.engine.transport.shell.script.ProbeScriptRenderer;
-import dev.runbook.engine.transport.shell.script.QueryScriptRenderer;
 import dev.runbook.engine.transport.shell.script.ShellLibrary;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
-import dev.runbook.etcd.cluster.action.SshTunnelProbe;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -39,62 +28,44 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
-class ScriptRenderingTest {
+class ScriptRenderingTest extends ScriptContract {
     private static final String DEFINITION = "(?m)^(\\w+)\\(\\) [{(]";
 
-    private static String renderAllExamples() {
-        var text = new StringBuilder();
-        var batch = new ActionBatch("r1", 1, 10, ScriptExamples.actions());
-        text.append(BatchScriptRenderer.renderBatchStart(batch, "SESSION", "TOKEN"));
-        BatchScriptRenderer.renderActions(batch, new Secrets(Map.of("token", new SensitiveString("s3.cr/et"))))
-                .forEach(text::append);
-        text.append(BatchScriptRenderer.renderBatchEnd());
-        ScriptExamples.probes()
-                .forEach(probe -> text.append(
-                        BatchScriptRenderer.renderQuery(0, ProbeScriptRenderer.render(probe, Secrets.NONE))));
-        ScriptExamples.queries()
-                .forEach(query -> text.append(BatchScriptRenderer.renderQuery(
-                        0, QueryScriptRenderer.render(query, Duration.ofSeconds(9), Secrets.NONE))));
-        return text.toString();
+    @Override
+    protected List<Class<?>> storedTypes() {
+        var types = new ArrayList<Class<?>>(List.of(Action.class, PathAction.Goal.class, Probe.class, HostQuery.class));
+        for (var capability : EtcdPlugin.CAPABILITIES) {
+            var ownTest = capability.getClass().getSimpleName().replace("Capability", "ScriptTest.class");
+            if (capability.getClass().getResource(ownTest) == null) {
+                types.addAll(capability.storedTypes());
+            }
+        }
+        return types;
+    }
+
+    @Override
+    protected List<Action> actions() {
+        return ScriptExamples.actions();
+    }
+
+    @Override
+    protected List<Probe> probes() {
+        return ScriptExamples.probes();
+    }
+
+    @Override
+    protected List<HostQuery> queries() {
+        return ScriptExamples.queries();
     }
 
     @Test
-    void rendersScriptsThatMatchGoldenFile() throws IOException {
-        GoldenFiles.assertMatches("script/rendered.txt", renderAllExamples());
-    }
-
-    @Test
-    void providesExampleForEveryActionProbeAndQueryType() {
-        assertCovered(ScriptExamples.actions(), Action.class);
+    void providesExampleForEveryGoalOfPathAction() {
         assertCovered(
                 ScriptExamples.actions().stream()
                         .flatMap(action ->
                                 action instanceof PathAction change ? Stream.of(change.goal()) : Stream.empty())
                         .toList(),
                 PathAction.Goal.class);
-        assertCovered(ScriptExamples.probes(), Probe.class);
-        assertCovered(
-                ScriptExamples.queries().stream()
-                        .filter(query -> !(query instanceof PluginQuery))
-                        .toList(),
-                HostQuery.class);
-    }
-
-    /** Ignores the open interfaces for plugins, and the probes that have no script. */
-    private static void assertCovered(List<?> examples, Class<?> family) {
-        assertThat(examples.stream().map(Object::getClass).collect(Collectors.toSet()))
-                .isEqualTo(Stream.concat(Stream.of(family), new EtcdPlugin().storedTypes().stream())
-                        .flatMap(ScriptRenderingTest::concreteSubtypes)
-                        .filter(type -> type.isRecord() && family.isAssignableFrom(type))
-                        .filter(type ->
-                                type != Probe.HttpsHealthProbe.class && !SshTunnelProbe.class.isAssignableFrom(type))
-                        .collect(Collectors.toSet()));
-    }
-
-    private static Stream<Class<?>> concreteSubtypes(Class<?> family) {
-        return family.isSealed()
-                ? Arrays.stream(family.getPermittedSubclasses()).flatMap(ScriptRenderingTest::concreteSubtypes)
-                : Stream.of(family);
     }
 
     /** A shell may receive any script first, so a script cannot rely on another one that it does not require. */
