@@ -9,6 +9,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -16,13 +17,23 @@ import com.tngtech.archunit.lang.ArchRule;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RevertAction;
+import dev.runbook.engine.controller.reports.json.JsonLinesWriter;
+import dev.runbook.engine.controller.reports.json.JsonOutputRecord;
 import dev.runbook.engine.transport.shell.wire.RemoteProcessChannel;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,22 +48,34 @@ class ArchitectureTest {
             .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("dev.runbook");
 
-    private static final String[] ENGINE = listPackages(
-            "api",
-            "formats",
-            "inventory",
-            "language",
-            "playbooks",
-            "transport",
-            "runtime",
-            "simulator",
-            "reports",
-            "runner",
-            "testkit");
+    private static final String[] ENGINE = listPackages("api", "engine");
 
     /** The engine and the plugins, which other programs embed. */
     private static final JavaClasses LIBRARIES =
             ALL.that(resideOutsideOfPackages(listPackages("cli", "demo", "fleet")));
+
+    private static final Pattern MAIN_SOURCE = Pattern.compile("(?<module>.*)src/main/java/(?<name>.*)");
+
+    private static final String[] WITHOUT_FILE_ACCESS = {
+        "api",
+        "engine.formats.yaml",
+        "engine.runtime.plan",
+        "engine.runtime.execute",
+        "engine.controller.reports",
+        "system",
+        "etcd.backup.steps",
+        "etcd.operations",
+        "etcd.doctor.reports",
+        "etcd.cluster.availability",
+        "etcd.cluster.binaries",
+        "etcd.cluster.checks",
+        "etcd.cluster.components",
+        "etcd.cluster.datadir",
+        "etcd.cluster.downtime",
+        "etcd.cluster.kubeadm",
+        "etcd.cluster.lifecycle",
+        "etcd.cluster.planning"
+    };
 
     private static String[] listPackages(String... modules) {
         return Stream.of(modules).map(module -> "dev.runbook." + module + "..").toArray(String[]::new);
@@ -60,7 +83,75 @@ class ArchitectureTest {
 
     @Test
     void forbidsPackageCyclesInEveryModule() {
-        slices().matching("dev.runbook.(*).(*)..").should().beFreeOfCycles().check(LIBRARIES);
+        slices().matching("dev.runbook.(**)").should().beFreeOfCycles().check(ALL);
+    }
+
+    @Test
+    void namesEveryPackageAfterItsModule() throws IOException {
+        var topLevel = new TreeSet<String>();
+        for (var file : listSources()) {
+            var source = MAIN_SOURCE.matcher(file);
+            if (source.matches()) {
+                var expected = switch (source.group("module")) {
+                    case "" -> "cli/";
+                    case "engine/api/" -> "api/";
+                    case String module -> module.replaceFirst("^plugins/", "");
+                };
+                assertThat(source.group("name")).as(file).startsWith("dev/runbook/" + expected);
+                topLevel.add(expected.substring(0, expected.indexOf('/')));
+            }
+        }
+        assertThat(topLevel).contains("api", "engine", "etcd", "cli").hasSizeLessThanOrEqualTo(8);
+    }
+
+    /** Reads the sources, because class files omit inlined constants, and most tests are not on the class path. */
+    @ParameterizedTest
+    @ValueSource(strings = {"maintenance", "encryption", "upgrade"})
+    void allowsOnlyRegistrationToDependOnCapability(String capability) throws IOException {
+        var name = Pattern.compile("etcd[./]operations[./]" + capability + "\\b");
+        var references = new ArrayList<String>();
+        for (var file : listSources()) {
+            if (!name.matcher(file).find()) {
+                name.matcher(Files.readString(Repository.ROOT.resolve(file)))
+                        .results()
+                        .forEach(_ -> references.add(file));
+            }
+        }
+        assertThat(references).singleElement().asString().endsWith("/EtcdPlugin.java");
+    }
+
+    /** The schema would silently omit a type of line that {@code LineSchemaTest} does not list. */
+    @Test
+    void includesEveryJsonLineOfPluginsInSchema() throws IOException {
+        var schema = Files.readString(Repository.ROOT.resolve("docs/schema/events.json"));
+        assertThat(ALL.get(JsonOutputRecord.PluginJsonOutput.class).getAllSubclasses())
+                .filteredOn(JavaClass::isRecord)
+                .isNotEmpty()
+                .allSatisfy(line ->
+                        assertThat(schema).contains("\"#/$defs/" + JsonLinesWriter.toTypeName(line.reflect()) + "\""));
+    }
+
+    /** Returns the Java files and service declarations of all modules, relative to the root of the repository. */
+    private static List<String> listSources() throws IOException {
+        var sources = new ArrayList<String>();
+        Files.walkFileTree(Repository.ROOT, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+                boolean isGenerated = directory.endsWith("target")
+                        || Repository.ROOT.relativize(directory).toString().startsWith(".");
+                return isGenerated ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                var path = Repository.ROOT.relativize(file).toString();
+                if (path.endsWith(".java") || path.contains("/META-INF/services/")) {
+                    sources.add(path);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return sources;
     }
 
     /**
@@ -68,17 +159,23 @@ class ArchitectureTest {
      * that it must not use.
      */
     static Map<String, List<String>> forbiddenSubpackageDependencies() {
-        var shell = "transport.shell";
+        var shell = "engine.transport.shell";
         return Map.of(
-                "etcd.bbolt", List.of("etcd.store", "etcd.snapshot", "etcd.identity", "etcd.client"),
-                "etcd.store", List.of("etcd.snapshot", "etcd.identity", "etcd.client"),
-                "etcd.snapshot", List.of("etcd.client", "etcd.config", "etcd.objects"),
-                "transport.shell.script", List.of(shell + ".wire", shell + ".result", shell),
-                "transport.shell.wire", List.of(shell + ".result", shell),
-                "transport.shell.result", List.of(shell),
-                "transport", List.of(shell, "transport.ssh", "transport.local"),
-                "runtime.plan", List.of("transport", "runtime.journal", "runtime.execute"),
-                "reports.json", List.of("reports.markdown", "reports.junit", "reports.sarif", "reports.github"));
+                "etcd.core.bbolt",
+                        List.of("etcd.core.store", "etcd.core.snapshot", "etcd.core.identity", "etcd.core.client"),
+                "etcd.core.store", List.of("etcd.core.snapshot", "etcd.core.identity", "etcd.core.client"),
+                "etcd.core.snapshot", List.of("etcd.core.client", "etcd.core.config", "etcd.core.objects"),
+                "engine.transport.shell.script", List.of(shell + ".wire", shell + ".result", shell),
+                "engine.transport.shell.wire", List.of(shell + ".result", shell),
+                "engine.transport.shell.result", List.of(shell),
+                "engine.transport", List.of(shell, "engine.transport.ssh", "engine.transport.local"),
+                "engine.runtime.plan", List.of("engine.transport", "engine.runtime.journal", "engine.runtime.execute"),
+                "engine.controller.reports.json",
+                        List.of(
+                                "engine.controller.reports.markdown",
+                                "engine.controller.reports.junit",
+                                "engine.controller.reports.sarif",
+                                "engine.controller.reports.github"));
     }
 
     @Test
@@ -93,6 +190,14 @@ class ArchitectureTest {
                                 .map(other -> "dev.runbook." + other)
                                 .toArray(String[]::new))
                         .check(LIBRARIES));
+    }
+
+    /** A rule about a package that was renamed would always pass. */
+    @Test
+    void namesOnlyExistingPackagesInRules() {
+        var names = new ArrayList<>(List.of(WITHOUT_FILE_ACCESS));
+        forbiddenSubpackageDependencies().values().forEach(names::addAll);
+        assertThat(names).allMatch(name -> ALL.containPackage("dev.runbook." + name));
     }
 
     /** Safeguards read effects, so that they also apply to the actions of plugins. */
@@ -222,15 +327,10 @@ class ArchitectureTest {
     void forbidsFileSystemAccessInCorePackages() {
         noClasses()
                 .that()
-                .resideInAnyPackage(
-                        "dev.runbook.api..",
-                        "dev.runbook.engine.formats.yaml..",
-                        "dev.runbook.etcd.operations..",
-                        "dev.runbook.engine.runtime.plan..",
-                        "dev.runbook.engine.runtime.execute..",
-                        "dev.runbook.engine.controller.reports..",
-                        "dev.runbook.etcd.operations.reports..",
-                        "dev.runbook.system..")
+                .resideInAnyPackage(listPackages(WITHOUT_FILE_ACCESS))
+                // These classes look at the files of earlier runs.
+                .and()
+                .haveNameNotMatching(".*\\.(DowntimeEstimate|EtcdRevertPlanner|PreviousEtcdVersion)")
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(Files.class)
