@@ -10,7 +10,7 @@ import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.etcd.backup.BackupCheckResult;
-import dev.runbook.etcd.cluster.model.BackupTarget;
+import dev.runbook.etcd.backup.actions.BackupTarget;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

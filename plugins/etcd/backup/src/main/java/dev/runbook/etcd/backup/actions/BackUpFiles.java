@@ -8,7 +8,6 @@ import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.ProgressOutputStream;
 import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
-import dev.runbook.etcd.cluster.model.BackupTarget;
 import dev.runbook.etcd.core.client.SnapshotProgressListener;
 import java.io.IOException;
 import java.io.OutputStream;

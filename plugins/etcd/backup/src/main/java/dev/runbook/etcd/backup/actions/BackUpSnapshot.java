@@ -9,7 +9,6 @@ import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.etcd.cluster.client.EtcdMemberClient;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
-import dev.runbook.etcd.cluster.model.BackupTarget;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.core.client.SnapshotProgressListener;

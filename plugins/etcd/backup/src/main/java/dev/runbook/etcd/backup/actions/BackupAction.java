@@ -13,7 +13,6 @@ import dev.runbook.engine.transport.shell.wire.Stopwatch;
 import dev.runbook.etcd.cluster.action.ControlPlaneAction;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
-import dev.runbook.etcd.cluster.model.BackupTarget;
 import dev.runbook.etcd.cluster.simulation.ControlPlaneLatencies;
 import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 import dev.runbook.etcd.cluster.simulation.TimedAction;

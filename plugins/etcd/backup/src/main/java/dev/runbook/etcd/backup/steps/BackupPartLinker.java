@@ -3,7 +3,7 @@ package dev.runbook.etcd.backup.steps;
 import dev.runbook.api.action.Action;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.etcd.backup.actions.BackupAction;
-import dev.runbook.etcd.cluster.model.BackupTarget;
+import dev.runbook.etcd.backup.actions.BackupTarget;
 import java.util.List;
 
 /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.etcd.backup.BackupManifest;
 import dev.runbook.etcd.backup.BackupName;
+import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.retention.RetentionInterval;
 import dev.runbook.etcd.backup.retention.RetentionPolicy;
 import dev.runbook.etcd.backup.store.directory.FileSystemBackupStore;
@@ -11,7 +12,6 @@ import dev.runbook.etcd.backup.writer.BackupEndpointSelector;
 import dev.runbook.etcd.backup.writer.DefaultBackupWriter;
 import dev.runbook.etcd.backup.writer.EtcdEndpointSnapshotSource;
 import dev.runbook.etcd.cluster.client.JetcdMemberDialer;
-import dev.runbook.etcd.cluster.model.BackupTarget;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import dev.runbook.etcd.core.copies.DataFingerprint;

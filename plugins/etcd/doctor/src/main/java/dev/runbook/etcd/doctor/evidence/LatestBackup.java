@@ -2,6 +2,7 @@ package dev.runbook.etcd.doctor.evidence;
 
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.etcd.backup.BackupManifest;
+import dev.runbook.etcd.backup.actions.BackupTarget;
 import dev.runbook.etcd.backup.catalog.Backup;
 import dev.runbook.etcd.backup.catalog.BackupAccess;
 import dev.runbook.etcd.backup.catalog.BackupContinuity;
@@ -11,7 +12,6 @@ import dev.runbook.etcd.cluster.datadir.DataConflict;
 import dev.runbook.etcd.cluster.datadir.RecoverySource;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.gather.RunningClusterReader;
-import dev.runbook.etcd.cluster.model.BackupTarget;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.DataRelation;
 import java.io.IOException;

@@ -11,7 +11,6 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.model.ControlPlaneFlag;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
-import dev.runbook.etcd.core.encryption.RotatableConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

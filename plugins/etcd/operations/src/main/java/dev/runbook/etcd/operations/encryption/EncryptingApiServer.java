@@ -22,7 +22,6 @@ import dev.runbook.etcd.cluster.planning.ActionListBuilder;
 import dev.runbook.etcd.cluster.planning.ControlPlaneComponent;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import dev.runbook.etcd.cluster.planning.RunDirectories;
-import dev.runbook.etcd.core.encryption.RotatableConfiguration;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

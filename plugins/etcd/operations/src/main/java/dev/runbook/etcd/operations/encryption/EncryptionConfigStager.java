@@ -5,7 +5,6 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
-import dev.runbook.etcd.core.encryption.RotatableConfiguration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

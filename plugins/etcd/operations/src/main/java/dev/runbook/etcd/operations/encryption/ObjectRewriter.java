@@ -3,7 +3,6 @@ package dev.runbook.etcd.operations.encryption;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.shell.wire.Deadline;
-import dev.runbook.etcd.core.encryption.RotatableConfiguration;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

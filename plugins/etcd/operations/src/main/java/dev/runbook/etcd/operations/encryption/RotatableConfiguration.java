@@ -1,4 +1,4 @@
-package dev.runbook.etcd.core.encryption;
+package dev.runbook.etcd.operations.encryption;
 
 import java.security.SecureRandom;
 import java.util.Base64;

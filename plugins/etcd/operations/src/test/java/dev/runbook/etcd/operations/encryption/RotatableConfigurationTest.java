@@ -1,4 +1,4 @@
-package dev.runbook.etcd.core.encryption;
+package dev.runbook.etcd.operations.encryption;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -1,4 +1,4 @@
-package dev.runbook.etcd.cluster.model;
+package dev.runbook.etcd.backup.actions;
 
 import java.nio.file.Path;
 import java.util.List;
