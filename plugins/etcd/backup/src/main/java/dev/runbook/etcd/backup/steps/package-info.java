@@ -1,4 +1,4 @@
-/** Step types that back up etcd and the certificates, and that test a backup in a restore drill. */
+/** Step types that back up etcd and the hosts' files, and the plan rule that links the parts of a backup. */
 @NullMarked
 package dev.runbook.etcd.backup.steps;
 

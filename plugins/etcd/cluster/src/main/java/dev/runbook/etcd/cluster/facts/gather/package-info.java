@@ -1,4 +1,4 @@
-/** Gathers facts from hosts and snapshot files, without changing anything or making decisions. */
+/** Gathers facts from hosts, without changing anything or making decisions. */
 @NullMarked
 package dev.runbook.etcd.cluster.facts.gather;
 
