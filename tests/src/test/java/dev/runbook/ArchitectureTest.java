@@ -200,11 +200,14 @@ class ArchitectureTest {
         assertThat(names).allMatch(name -> ALL.containPackage("dev.runbook." + name));
     }
 
-    /** Safeguards read effects, so that they also apply to the actions of plugins. */
+    /** Safeguards read effects, so that they also apply to the actions of plugins. The simulator executes actions, and so must name them. */
     @Test
     void limitsTheClassesOfTheRuntimeThatNameConcreteActions() {
         var openInterfaces = Set.of(Action.class.getName(), PluginAction.class.getName(), RevertAction.class.getName());
-        var names = ALL.that(resideInAPackage("dev.runbook.engine.runtime..")).stream()
+        var names = ALL
+                .that(resideInAPackage("dev.runbook.engine.runtime.."))
+                .that(resideOutsideOfPackages("dev.runbook.engine.runtime.simulator.."))
+                .stream()
                 .filter(type -> type.getDirectDependenciesFromSelf().stream()
                         .map(Dependency::getTargetClass)
                         .anyMatch(target -> target.isAssignableTo(Action.class)
@@ -328,9 +331,9 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .resideInAnyPackage(listPackages(WITHOUT_FILE_ACCESS))
-                // These classes look at the files of earlier runs.
+                // These classes look at the files that a run has written.
                 .and()
-                .haveNameNotMatching(".*\\.(DowntimeEstimate|EtcdRevertPlanner|PreviousEtcdVersion)")
+                .haveNameNotMatching(".*\\.(DowntimeEstimate|EtcdRevertPlanner|PreviousEtcdVersion|VerifyReplayAction)")
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(Files.class)

@@ -1,9 +1,7 @@
 package dev.runbook.engine.runtime.journal;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.model.ConfirmationPrompt;
-import dev.runbook.api.model.RunTimeText;
 import dev.runbook.engine.runtime.journal.RunEvent.FileEdit;
 import dev.runbook.engine.runtime.journal.RunEvent.PlanReview;
 import dev.runbook.engine.runtime.journal.RunEvent.RunBegan;
@@ -36,9 +34,6 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
     }
 
     private static final PlanReview NO_REVIEW = new PlanReview(List.of(), List.of());
-
-    private static final Action OMITTED_FINALLY_ACTION = new ControllerEvaluatedAction.PrintMessage(
-            RunTimeText.of("omitted, because only the machine that started the run has this step"));
 
     PlanPart {
         steps = List.copyOf(steps);
@@ -108,8 +103,8 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
 
     private static List<SupplementaryPlanData.FinallyAction> omitFinallyActions(SupplementaryPlanData supplement) {
         return supplement.finalActions().stream()
-                .map(each ->
-                        new SupplementaryPlanData.FinallyAction(each.step(), each.outcome(), OMITTED_FINALLY_ACTION))
+                .map(each -> new SupplementaryPlanData.FinallyAction(
+                        each.step(), each.outcome(), WithheldAction.OMITTED_FINALLY_ACTION))
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package dev.runbook.engine.runtime.journal;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.ActionId;
+import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.Execution;
@@ -12,6 +13,7 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.RunTimeExpression;
+import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +34,10 @@ import java.util.stream.Stream;
 @StoredName("action.withheld")
 public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits, int undoActions)
         implements PluginAction {
+    /** Replaces a final action of the controller in the plan that a host stores. */
+    static final Action OMITTED_FINALLY_ACTION = new ControllerEvaluatedAction.PrintMessage(
+            RunTimeText.of("omitted, because only the machine that started the run has this step"));
+
     /** A property of the original action. */
     public enum Trait {
         CHANGES_HOST,

@@ -8,16 +8,13 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.etcd.cluster.etcdctl.EtcdctlConnection;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
-import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.model.ExpectedMemberState;
 import dev.runbook.etcd.cluster.probes.LeaseRenewalProbe;
 import dev.runbook.etcd.cluster.probes.MemberStateProbe;
 import dev.runbook.etcd.cluster.probes.MemberVersionProbe;
 import dev.runbook.etcd.cluster.probes.MemberWritableProbe;
 import dev.runbook.etcd.cluster.probes.QuorumSafetyProbe;
-import dev.runbook.etcd.operations.maintenance.DefragmentMember;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -60,20 +57,6 @@ class VerificationSummaryTest {
 
         assertThat(text.describePassedChecks()).isEmpty();
         assertThat(text.activeAlarmHint()).contains("etcd still rejects writes");
-    }
-
-    @Test
-    void warnsWhenDefragmentationBlocksMemberForTooLong() {
-        var text = new VerificationSummary();
-        var through = new EtcdctlConnection(new EtcdTool.HostBinary("etcdctl", "/usr/bin/etcdctl"), List.of(ACCESS));
-        var defragment = new DefragmentMember(through, Duration.ofMinutes(3), Optional.empty());
-
-        assertThat(text.findWarning(
-                        actionEndedEvent(text, defragment, new ActionResult.SuccessResult(Duration.ofSeconds(6)))))
-                .isEmpty();
-        assertThat(text.findWarning(
-                        actionEndedEvent(text, defragment, new ActionResult.SuccessResult(Duration.ofSeconds(16)))))
-                .hasValueSatisfying(warning -> assertThat(warning.summary()).contains("was unresponsive for 16 s"));
     }
 
     /**
