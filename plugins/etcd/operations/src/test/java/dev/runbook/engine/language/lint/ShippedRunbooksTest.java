@@ -1,5 +1,9 @@
 package dev.runbook.engine.language.lint;
 
+import org.junit.jupiter.api.Test;
+import java.util.Map;
+import java.util.HashMap;
+import dev.runbook.engine.language.inventory.InventoryHost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.Repository;
@@ -27,6 +31,14 @@ class ShippedRunbooksTest {
      * finish.
      */
     private static final Set<String> PREPARATION_RUNBOOKS = Set.of("install-etcdutl.yml", "restore-pki.yml");
+
+    private static final Map<String, String> VALUES = Map.of(
+            "snapshot", "a.db",
+            "to", "s3://bucket/prod",
+            "from", "files",
+            "binary", "etcdutl",
+            "version", "3.5.30",
+            "encrypt_to", "age1qyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqs3290gq");
 
     static List<String> runbooks() throws IOException {
         try (var files = Files.list(PROJECT_ROOT.resolve("runbooks"))) {
@@ -62,6 +74,54 @@ class ShippedRunbooksTest {
             // A health check of an API server proves that etcd accepts writes only if the same host also runs an etcd
             // member.
             assertThat(effects.getLast().needs()).noneMatch(need -> need.effect() == ControlPlaneFlag.API_STOPPED);
+        }
+    }
+
+    @Test
+    void loadsEveryRunbookWithEveryInventory() throws IOException {
+        for (var runbook : listYamlFiles("runbooks")) {
+            for (var inventory : listYamlFiles("inventory")) {
+                var all = new HashMap<>(VALUES);
+                var hosts = loadHostNames(inventory);
+                all.put("member", hosts.getFirst());
+                all.put("old_member", hosts.getLast());
+                all.put("old_host", hosts.getLast());
+                all.put("backup", "s3://bucket/prod/latest");
+                var values = all.entrySet().stream()
+                        .map(value -> new RunbookLoadRequest.InputArgument(
+                                value.getKey() + "=" + value.getValue(), "-e", true))
+                        .toList();
+                var request = new RunbookLoadRequest(
+                        runbook,
+                        List.of(inventory),
+                        values,
+                        Optional.empty(),
+                        Set.of(),
+                        new InvocationEnvironment(PROJECT_ROOT, PROJECT_ROOT, "me"));
+                assertThat(new RunbookLoader(Catalog.installed()).load(request))
+                        .isInstanceOfSatisfying(
+                                RunbookLoadResult.LoadedRunbook.class,
+                                loaded -> assertThat(loaded.warnings()).isEmpty());
+            }
+        }
+    }
+
+    private static List<String> loadHostNames(Path inventory) {
+        var request = new RunbookLoadRequest(
+                Path.of(""),
+                List.of(inventory),
+                List.of(),
+                Optional.empty(),
+                Set.of(),
+                new InvocationEnvironment(PROJECT_ROOT, PROJECT_ROOT, "me"));
+        return RunbookLoader.loadInventory(request).inventory().hosts().stream()
+                .map(InventoryHost::name)
+                .toList();
+    }
+
+    private static List<Path> listYamlFiles(String directory) throws IOException {
+        try (var files = Files.list(PROJECT_ROOT.resolve(directory))) {
+            return files.filter(file -> file.toString().endsWith(".yml")).toList();
         }
     }
 }
