@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * file with one option per line, an optional home directory, and the result in expected.txt. Use
  * {@code -Dgolden.update=true} to regenerate the results, and review them before committing.
  */
-class LoadCasesTest {
+public class LoadCasesTest {
     static final Path CASES = Path.of("src/test/resources/load/cases").toAbsolutePath();
 
     static Stream<String> cases() throws IOException {

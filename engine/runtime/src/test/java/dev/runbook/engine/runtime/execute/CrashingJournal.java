@@ -6,7 +6,7 @@ import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunJournal;
 
 /** A journal that simulates a controller crash after a given number of events. */
-final class CrashingJournal implements RunJournal {
+public final class CrashingJournal implements RunJournal {
     /** Thrown to simulate a crash of the controller process. */
     private static final class SimulatedCrashException extends RuntimeException {}
 

@@ -42,7 +42,7 @@ import java.util.function.UnaryOperator;
  * A test run on hosts that are emulated on localhost. Each call acts as a new controller that continues from the
  * previous controller's journal and can be killed at any record.
  */
-final class LocalHostsRun {
+public final class LocalHostsRun {
     /** How long the test controllers wait for a previously reachable host to return. */
     static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(3);
 

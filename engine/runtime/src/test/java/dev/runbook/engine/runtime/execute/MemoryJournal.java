@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * An in-memory journal that uses the journal file format but avoids disk I/O. The plan is not encoded, because crash
  * tests journal the same plan thousands of times. They check its stored form once, in their reference run.
  */
-final class MemoryJournal implements RunJournal {
+public final class MemoryJournal implements RunJournal {
     private final StringBuilder text = new StringBuilder();
     private final SortedMap<Integer, RunEvent> plansByPosition = new TreeMap<>();
     private int size;

@@ -30,7 +30,7 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /** Executes a plan in one failure scenario on simulated hosts, restarting the runbook process as needed. */
-final class FailureScenarioExecution {
+public final class FailureScenarioExecution {
     private static final RunEvent.RunInvocation CALL = new RunEvent.RunInvocation("", List.of(), Map.of(), "");
 
     /**

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /** Generates the failure scenarios for a plan. The same plan always produces the same scenarios. */
-final class ScenarioGenerator {
+public final class ScenarioGenerator {
 
     private static final Set<InjectedFaultType> ROLLBACK_FAULTS =
             EnumSet.range(InjectedFaultType.REFUSED, InjectedFaultType.LOST_AFTER);

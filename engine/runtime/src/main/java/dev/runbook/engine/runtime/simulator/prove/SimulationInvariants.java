@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * The invariants that every failure scenario must satisfy. The hosts must be safe at all times, and must end up
  * fully changed, unchanged, or in its state at a checkpoint.
  */
-final class SimulationInvariants {
+public final class SimulationInvariants {
     static final String PARTLY_APPLIED = "partly applied";
 
     private static final int MAX_DIFFERENCES = 3;

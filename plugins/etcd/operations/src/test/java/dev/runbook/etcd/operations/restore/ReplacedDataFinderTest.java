@@ -3,11 +3,11 @@ package dev.runbook.etcd.operations.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.runtime.execute.PlanJournalConverter;
-import dev.runbook.engine.runtime.plan.SamplePlans;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.model.MemberDataLocation;
+import dev.runbook.etcd.cluster.testing.SamplePlans;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,0 +1,187 @@
+package dev.runbook.engine.controller.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SensitiveString;
+import dev.runbook.engine.controller.DefaultHostConnector;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.controller.PlanListener;
+import dev.runbook.engine.controller.PlanResult;
+import dev.runbook.engine.controller.RunListener;
+import dev.runbook.engine.controller.RunResult;
+import dev.runbook.engine.controller.RunStore;
+import dev.runbook.engine.controller.UsageException;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.local.LocalTransport;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.engine.transport.shell.SharedFileRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plans and applies runbooks on two hosts, a and b, that are local shells. */
+public abstract class LocalShellsTestBase {
+    @TempDir
+    Path directory;
+
+    final List<Problem> problems = new ArrayList<>();
+    final List<String> messages = new CopyOnWriteArrayList<>();
+    final List<SensitiveString> vaultPasswords = new ArrayList<>();
+    final List<RunbookLoadRequest.InputArgument> extraVariables = new ArrayList<>();
+    final Set<String> unreachableHosts = ConcurrentHashMap.newKeySet();
+    boolean isProbeExecutionAllowed = true;
+    boolean isOneMachine;
+    boolean isLocalhostStateless;
+    Engine engine;
+
+    /** The number of scripts that the hosts have received. Each script is one round trip. */
+    final AtomicInteger scripts = new AtomicInteger();
+
+    final RunListener listener = new RunListener() {
+        @Override
+        public void accept(RunEvent event) {
+            if (event instanceof RunEvent.ActionEnded ended
+                    && ended.result() instanceof ActionResult.SuccessResult success) {
+                success.note().ifPresent(note -> messages.add(ended.host() + ": " + note));
+            } else if (event instanceof RunEvent.UndoEnded ended
+                    && ended.result() instanceof ActionResult.SuccessResult success) {
+                success.note().ifPresent(note -> messages.add(ended.host() + ": " + note));
+            }
+        }
+
+        @Override
+        public void onNotice(String text) {
+            messages.add(text);
+        }
+    };
+
+    @BeforeEach
+    void createEngine() throws IOException {
+        Files.writeString(
+                directory.resolve("inventory.yml"),
+                "all: {hosts: {a: {}, b: {}}, vars: {ansible_connection: local, expected: ready, unused:"
+                        + " private-value}}");
+        engine =
+                new Engine(RunStore.forDirectory(directory.resolve("state")), this::openLocalShells, Clock.systemUTC());
+    }
+
+    private NodeSet openLocalShells(List<InventoryHost> hosts) throws UsageException {
+        var shared = new SharedFileRegistry();
+        var nodes = new LinkedHashMap<String, Node>();
+        for (var host : hosts) {
+            if (isLocalhostStateless && host.isImplicitLocalhost()) {
+                nodes.putAll(DefaultHostConnector.withDefaults(directory)
+                        .open(List.of(host))
+                        .nodes());
+                continue;
+            }
+            var settings = DefaultHostConnector.withDefaults(directory)
+                    .withRunDirectory(directory
+                            .resolve("host-" + (isOneMachine ? "a" : host.name()))
+                            .toString())
+                    .shell();
+            nodes.put(
+                    host.name(),
+                    new RemoteShellNode(
+                            host.name(),
+                            "root",
+                            new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
+                            () -> connect(host.name()),
+                            settings,
+                            shared));
+        }
+        return new NodeSet(nodes);
+    }
+
+    private CountingTransport connect(String host) throws NodeUnreachableException {
+        if (unreachableHosts.contains(host)) {
+            throw new NodeUnreachableException("the host is down", "start the host");
+        }
+        return new CountingTransport(new LocalTransport(), scripts);
+    }
+
+    static OperationFailure getFailure(RunResult result) {
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
+        return ((RunEvent.StopCause.ActionFailed) ((RunOutcome.RolledBackOutcome) result.outcome()).cause()).failure();
+    }
+
+    RunResult apply(String sections) throws UsageException, IOException {
+        try (var plan = prepare(sections)) {
+            return engine.apply(plan, listener);
+        }
+    }
+
+    PlanResult.PreparedPlan prepare(String sections) throws UsageException, IOException {
+        if (!(plan(sections) instanceof PlanResult.PreparedPlan plan)) {
+            throw new AssertionError("the runbook was rejected: " + problems);
+        }
+        return plan;
+    }
+
+    PlanResult planRevert(String run, Optional<String> limit) throws UsageException {
+        var all = createRequest();
+        var request =
+                new RunbookLoadRequest(all.runbook(), all.inventories(), List.of(), limit, Set.of(), all.environment());
+        return engine.planRevertFromRecords(engine.findRun(run), request, problems::addAll);
+    }
+
+    String revert(String run, Optional<String> limit) throws Exception {
+        var planned = planRevert(run, limit);
+        assertThat(planned).isInstanceOf(PlanResult.PreparedPlan.class);
+        try (var plan = (PlanResult.PreparedPlan) planned) {
+            var result = engine.apply(plan, listener);
+            assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+            return result.run();
+        }
+    }
+
+    RunbookLoadRequest createRequest() {
+        return new RunbookLoadRequest(
+                directory.resolve("runbook.yml"),
+                List.of(directory.resolve("inventory.yml")),
+                extraVariables,
+                Optional.empty(),
+                Set.of(),
+                new InvocationEnvironment(directory, directory, "root").with(_ -> vaultPasswords));
+    }
+
+    /** Plans a playbook, or a runbook with the given sections, in which DIR stands for the test's directory. */
+    PlanResult plan(String sections) throws UsageException, IOException {
+        Files.writeString(
+                directory.resolve("runbook.yml"),
+                (sections.startsWith("- ") ? "" : "hosts: all\n") + sections.replace("DIR", directory.toString()));
+        return engine.plan(createRequest(), new PlanListener() {
+            @Override
+            public void onProblems(List<Problem> found) {
+                problems.addAll(found);
+            }
+
+            @Override
+            public boolean isProbeExecutionAllowed() {
+                return isProbeExecutionAllowed;
+            }
+        });
+    }
+}

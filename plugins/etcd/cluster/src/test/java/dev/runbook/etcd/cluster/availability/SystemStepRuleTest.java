@@ -1,0 +1,189 @@
+package dev.runbook.etcd.cluster.availability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.api.action.ActionId;
+import dev.runbook.api.action.DeferredRestartAction;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.Execution;
+import dev.runbook.api.action.PluginAction;
+import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.action.SimulatedHost;
+import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.facts.PathFacts;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.StoredName;
+import dev.runbook.api.step.AbstractStepType;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.engine.runtime.plan.PlannedStep;
+import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.FactEdits;
+import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.testing.SamplePlans;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that the safeguards of a plan follow from the effects of actions, whichever plugin defines them. */
+class SystemStepRuleTest {
+    @TempDir
+    private Path directory;
+
+    private ClusterFacts facts = SampleFacts.stacked();
+
+    @StoredName("test.foreign")
+    record ForeignAction(List<Effect> effects) implements PluginAction {
+        @Override
+        public String describe() {
+            return "act";
+        }
+
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return RollbackStrategy.ofActions(this);
+        }
+
+        @Override
+        public Execution execution(ActionId id) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public ActionResult simulate(SimulatedHost host) {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    public static final class ForeignStep extends AbstractStepType<ForeignStep.Parameters> {
+        public record Parameters() {}
+
+        private final Action action;
+
+        ForeignStep(Effect... effects) {
+            super("foreign", Parameters.class, "Has the given effects.");
+            action = new ForeignAction(List.of(effects));
+        }
+
+        @Override
+        public StepPlan plan(Parameters parameters, StepContext context) {
+            return StepPlan.PlannedActions.of(List.of(action));
+        }
+    }
+
+    @Test
+    void restartsContainerRuntimeOnOneHostAtATimeWithHealthChecks() throws IOException {
+        var steps = planSteps("foreign: {}", new Effect.RestartsService("containerd.service"));
+
+        assertThat(steps).hasSize(3);
+        assertThat(steps.getLast().actionsOn("cp1")).last().isInstanceOf(WaitForProbeAction.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"foreign: {}", "file: {path: /var/lib/etcd, state: absent}"})
+    void refusesToRemoveDataOfRunningMember(String step) throws IOException {
+        assertRejected("member-data-in-use", plan(step, new Effect.RemovesPath("/var/lib/etcd")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"foreign: {}", "copy: {content: x, dest: /etc/app.conf}"})
+    void refusesToChangeImmutableFile(String step) throws IOException {
+        var immutable = new PathFacts(
+                "/etc/app.conf", "/etc/app.conf", Optional.of(HostQueryResult.ReadOnlyPathReason.IMMUTABLE));
+        facts = FactEdits.editAllHosts(
+                facts, host -> FactEdits.copy(host, Map.of("paths", Optional.of(List.of(immutable)))));
+
+        assertRejected("fixed-path", plan(step, new Effect.OverwritesPath("/etc/app.conf")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"foreign: {}", "copy: {content: x, dest: /home/sre/app.conf, owner: '0'}"})
+    void refusesToGiveFileAwayWithoutRoot(String step) throws IOException {
+        facts = FactEdits.editAllHosts(facts, FactEdits.withUser("sre", 1000));
+        var write = new Effect.OverwritesPath("/home/sre/app.conf");
+        var owner = new Effect.SetsAttributes(RequestedFileAttributes.of(PathAttributes.PRIVATE_FILE));
+
+        assertThat(planSteps(step.replace(", owner: '0'", ""), write)).isNotEmpty();
+        assertRejected("not-root", plan(step, write, owner));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"foreign: {}", "service: {daemon_reload: true}"})
+    void reloadsUnitFilesAfterRollbackHasRestoredOne(String step) throws IOException {
+        var steps = planSteps(
+                "copy: {content: x, dest: /etc/systemd/system/app.service}, " + step, new Effect.ReloadsUnitFiles());
+
+        assertThat(steps.getFirst().actionsOn("cp1"))
+                .startsWith(new SystemdUnitAction.ReloadUnits(ActionExecutionPhase.BACKWARD));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"foreign: {}", "copy: {content: x, dest: /etc/app.conf}"})
+    void restartsServiceAfterRollbackHasRestoredFile(String step) throws IOException {
+        var steps = planSteps(
+                step + ", service: {name: app, state: restarted}", new Effect.OverwritesPath("/etc/app.conf"));
+
+        assertThat(steps.getFirst().actionsOn("cp1")).hasAtLeastOneElementOfType(DeferredRestartAction.class);
+    }
+
+    @Test
+    void repeatsRestartInRollbackOnlyIfActionHasNoOtherEffect() throws IOException {
+        var steps = "copy: {content: x, dest: /etc/app.conf}, foreign: {}";
+        var restart = new Effect.RestartsService("app.service");
+
+        assertThat(planSteps(steps, restart).getFirst().actionsOn("cp1"))
+                .hasAtLeastOneElementOfType(DeferredRestartAction.class);
+        assertThat(planSteps(steps, restart, new Effect.OverwritesPath("/etc/other"))
+                        .getFirst()
+                        .actionsOn("cp1"))
+                .noneMatch(DeferredRestartAction.class::isInstance);
+    }
+
+    @Test
+    void letsHostsCopyIndependentlyExceptToManifestDirectory() throws IOException {
+        var steps = "copy: {content: x, dest: /etc/motd}, copy: {content: x, dest: %s/app.yaml}";
+
+        assertThat(planSteps(steps.formatted("/etc")).getLast().barrier()).isPresent();
+        assertThat(planSteps(steps.formatted("/etc/kubernetes/manifests"))
+                        .getLast()
+                        .barrier())
+                .isEmpty();
+    }
+
+    private static void assertRejected(String code, Planner.PlanningResult result) {
+        assertThat(result)
+                .isInstanceOfSatisfying(
+                        Planner.PlanningResult.RejectedPlan.class,
+                        rejected -> assertThat(rejected.problems())
+                                .extracting(Problem::code)
+                                .containsOnly(code));
+    }
+
+    private List<PlannedStep> planSteps(String steps, Effect... effects) throws IOException {
+        return SamplePlans.requirePlan(plan(steps, effects)).steps();
+    }
+
+    private Planner.PlanningResult plan(String steps, Effect... effects) throws IOException {
+        var own = Files.createTempDirectory(directory, "plan");
+        var runbook = Files.writeString(
+                own.resolve("runbook.yml"), "{name: Test, hosts: all, strategy: free, steps: [" + steps + "]}");
+        return new SamplePlans(own, facts)
+                .withStepType(new ForeignStep(effects))
+                .plan(runbook);
+    }
+}

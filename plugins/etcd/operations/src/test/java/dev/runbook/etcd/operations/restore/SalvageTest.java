@@ -1,0 +1,218 @@
+package dev.runbook.etcd.operations.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.FactEdits;
+import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
+import dev.runbook.etcd.cluster.facts.SampleFacts;
+import dev.runbook.etcd.cluster.model.MemberDataFiles;
+import dev.runbook.etcd.cluster.testing.SamplePlans;
+import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
+import dev.runbook.etcd.core.copies.DataFingerprint;
+import dev.runbook.etcd.core.copies.SampledWrite;
+import dev.runbook.etcd.operations.restore.LostQuorumGuard;
+import dev.runbook.etcd.operations.restore.SaveTemporaryMemberData;
+import dev.runbook.etcd.operations.restore.TemporaryClusterAction;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests which surviving member's data is selected for recovery, and when recovery is rejected. */
+class SalvageTest {
+    private static final MemberDataFiles FILES =
+            new MemberDataFiles("/var/lib/etcd/default", "/var/lib/etcd/default/member/wal", "0.wal", 1, "00", 8192);
+
+    private static final MemberDataOnDisk.RecoverableData BEHIND = new MemberDataOnDisk.RecoverableData(
+            FILES,
+            "a1",
+            "c1",
+            4,
+            90,
+            90,
+            90,
+            0,
+            1 << 20,
+            64 << 20,
+            false,
+            Optional.of(80L),
+            Optional.empty(),
+            Optional.empty());
+
+    /** The data of a member whose database lags behind the other members' databases, but whose WAL is up to date. */
+    private static final MemberDataOnDisk.RecoverableData AHEAD =
+            FactEdits.copy(BEHIND, Map.of("index", 100L, "applied", 50L, "revision", Optional.of(40L)));
+
+    @TempDir
+    private Path directory;
+
+    private static ClusterFacts factsWithoutQuorum(Map<String, MemberDataOnDisk> data) {
+        var hosts =
+                new LinkedHashMap<>(FactEdits.editAllHosts(SampleFacts.external(), FactEdits.withUnreachableMember())
+                        .hosts());
+        data.forEach((host, found) ->
+                hosts.computeIfPresent(host, (_, facts) -> facts.withMemberDataOnDisk(List.of(found))));
+        return new ClusterFacts(hosts, SampleFacts.external().groups());
+    }
+
+    private Planner.PlanningResult planSalvage(ClusterFacts facts, String fields) throws IOException {
+        return new SamplePlans(directory, facts).planSteps("- hosts: etcd\n  salvage: {" + fields + "}\n");
+    }
+
+    private String selectedHost(ClusterFacts facts, String fields) throws IOException {
+        return SamplePlans.requirePlan(planSalvage(facts, fields)).steps().getFirst().hosts().entrySet().stream()
+                .filter(host -> host.getValue().actions().stream().anyMatch(TemporaryClusterAction.class::isInstance))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private List<String> errorCodes(ClusterFacts facts, String fields) throws IOException {
+        return planSalvage(facts, fields) instanceof Planner.PlanningResult.RejectedPlan(var problems)
+                ? problems.stream().filter(Problem::isError).map(Problem::code).toList()
+                : List.of();
+    }
+
+    @Test
+    void selectsMemberWithMostRecentWal() throws IOException {
+        var facts = factsWithoutQuorum(Map.of("etcd1", BEHIND, "etcd2", AHEAD));
+        assertThat(selectedHost(facts, "")).isEqualTo("etcd2");
+        assertThat(selectedHost(facts, "survivor: etcd1")).isEqualTo("etcd1");
+        assertThat(selectedHost(facts, "database_only: true"))
+                .as("by the databases")
+                .isEqualTo("etcd1");
+        // Raft entries from a lower term may have been overwritten, so a WAL with a higher term is preferred even if it
+        // is shorter.
+        var longer = FactEdits.copy(BEHIND, Map.of("term", 3L, "index", 200L));
+        assertThat(selectedHost(factsWithoutQuorum(Map.of("etcd1", longer, "etcd2", AHEAD)), ""))
+                .isEqualTo("etcd2");
+    }
+
+    @Test
+    void requiresMajorityOfCopiesUnlessSurvivorIsNamed() throws IOException {
+        var copy = FactEdits.copy(BEHIND, Map.of("files", FactEdits.copy(FILES, Map.of("dataDirectory", "/old"))));
+        var copies = "copies_only: true, data: ['etcd1:/old', 'etcd2:/old', 'etcd3:/old']";
+        var minority = factsWithoutQuorum(Map.of("etcd1", copy, "etcd2", AHEAD));
+
+        assertThat(errorCodes(minority, copies)).containsExactly("too-few-copies");
+        assertThat(selectedHost(minority, copies + ", survivor: etcd1")).isEqualTo("etcd1");
+        assertThat(errorCodes(factsWithoutQuorum(Map.of("etcd1", copy, "etcd2", copy)), copies))
+                .isEmpty();
+    }
+
+    @Test
+    void doesNotTreatCurrentDataDirectoryAsCopy() throws IOException {
+        var copies = "copies_only: true, data: ['etcd1:" + FILES.dataDirectory() + "']";
+
+        assertThat(errorCodes(factsWithoutQuorum(Map.of("etcd1", AHEAD)), copies))
+                .containsExactly("nothing-to-salvage");
+    }
+
+    @Test
+    void rejectsRecoveryIfQuorumExistsOrDataIsMissingOrFromDifferentClusters() throws IOException {
+        assertThat(errorCodes(SampleFacts.external(), "")).containsExactly("etcd-has-quorum");
+        assertThat(errorCodes(factsWithoutQuorum(Map.of()), "")).containsExactly("nothing-to-salvage");
+        assertThat(errorCodes(factsWithoutQuorum(Map.of("etcd1", BEHIND)), "survivor: etcd2"))
+                .containsExactly("nothing-to-salvage");
+        var other = FactEdits.copy(AHEAD, Map.of("clusterId", "c2"));
+        var facts = factsWithoutQuorum(Map.of("etcd1", BEHIND, "etcd2", other));
+        assertThat(errorCodes(facts, "")).containsExactly("data-from-different-clusters");
+        assertThat(selectedHost(facts, "survivor: etcd1")).isEqualTo("etcd1");
+    }
+
+    private static MemberDataOnDisk withWrite(long term, long revision, int value) {
+        var writes = revision == 1 ? List.<SampledWrite>of() : List.of(new SampledWrite(2, 1, 0, value));
+        var content = new DataFingerprint(
+                "c1",
+                revision,
+                revision,
+                Optional.of(new DataFingerprint.LogPosition(term, 90)),
+                Optional.empty(),
+                Optional.of(writes));
+        return FactEdits.copy(
+                BEHIND, Map.of("term", term, "revision", Optional.of(revision), "content", Optional.of(content)));
+    }
+
+    @Test
+    void doesNotTrustHigherTermOfMemberThatStartedWithoutData() throws IOException {
+        var old = withWrite(2, 80, 7);
+        assertThat(selectedHost(factsWithoutQuorum(Map.of("etcd1", withWrite(9, 1, 0), "etcd2", old)), ""))
+                .isEqualTo("etcd2");
+
+        var rewritten = factsWithoutQuorum(Map.of("etcd1", withWrite(9, 200, 8), "etcd2", old));
+        assertThat(errorCodes(rewritten, "")).containsExactly("data-from-different-clusters");
+        assertThat(SamplePlans.requirePlan(planSalvage(rewritten, "survivor: etcd1"))
+                        .warnings())
+                .singleElement()
+                .satisfies(warning -> assertThat(warning.summary()).contains("a different history", "etcd2"));
+    }
+
+    @Test
+    void warnsIfSelectedDataIsNotNewest() throws IOException {
+        var facts = factsWithoutQuorum(Map.of("etcd1", BEHIND, "etcd2", AHEAD));
+        assertThat(SamplePlans.requirePlan(planSalvage(facts, "")).warnings()).isEmpty();
+        assertThat(SamplePlans.requirePlan(planSalvage(facts, "survivor: etcd1"))
+                        .warnings())
+                .singleElement()
+                .satisfies(warning -> assertThat(warning.next()).contains("-e survivor=etcd2"));
+    }
+
+    private Plan planRestore(ClusterFacts facts) throws IOException {
+        var plans = new SamplePlans(directory, facts);
+        return SamplePlans.requirePlan(plans.planBundled("restore-lost-quorum.yml", plans.snapshotInput()));
+    }
+
+    @Test
+    void protectsWritesOfAClusterThatRegainsQuorum() throws IOException {
+        var old = FactEdits.copy(BEHIND, Map.of("revision", Optional.of(1L)));
+        var facts = factsWithoutQuorum(Map.of("etcd1", old));
+        var source = SamplePlans.requirePlan(planSalvage(facts, ""));
+        var restore = planRestore(facts);
+        for (var plan : List.of(source, restore)) {
+            assertThat(plan.steps().stream()
+                            .flatMap(step -> step.hosts().values().stream())
+                            .flatMap(host -> host.actions().stream()))
+                    .containsOnlyOnce(new VerifyLogUnchangedAction(old));
+        }
+
+        assertThat(LostQuorumGuard.checkBetween(source, restore)).isEmpty();
+        var longer = factsWithoutQuorum(Map.of("etcd1", FactEdits.copy(old, Map.of("index", 91L))));
+        assertThat(LostQuorumGuard.checkBetween(source, planRestore(longer))).isPresent();
+        assertThat(LostQuorumGuard.checkBetween(source, planRestore(SampleFacts.external())))
+                .isPresent();
+    }
+
+    private SaveTemporaryMemberData.Fallback planFallback(ClusterFacts facts, String fields) throws IOException {
+        return SamplePlans.requirePlan(planSalvage(facts, fields)).steps().getFirst().hosts().values().stream()
+                .flatMap(host -> host.actions().stream())
+                .filter(SaveTemporaryMemberData.class::isInstance)
+                .map(action -> ((SaveTemporaryMemberData) action).fallback())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void fallsBackOnlyToSurvivorsThatLoseNoMoreThanBestDatabase() throws IOException {
+        var stale = FactEdits.copy(BEHIND, Map.of("index", 20L, "applied", 20L, "revision", Optional.of(10L)));
+        var facts = factsWithoutQuorum(Map.of("etcd1", BEHIND, "etcd2", AHEAD, "etcd3", stale));
+
+        var fallback = planFallback(facts, "");
+
+        assertThat(fallback.survivors()).containsExactly("etcd1");
+        assertThat(String.join("\n", fallback.advice()))
+                .contains(
+                        "loses the last 10 raft entries",
+                        "after revision 80",
+                        "-e database_only=true -e survivor=etcd1",
+                        "etcd3 was not tried");
+        assertThat(planFallback(facts, "survivor: etcd2").survivors()).isEmpty();
+    }
+}

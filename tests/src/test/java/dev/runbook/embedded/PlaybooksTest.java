@@ -1,0 +1,442 @@
+package dev.runbook.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.controller.PlanResult;
+import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks what a playbook gains over Ansible, and what is refused. {@link PlaybookDifferentialTest} compares the rest. */
+class PlaybooksTest extends LocalShellsTestBase {
+    private static final String PLAY = "- hosts: a\n  gather_facts: false\n  tasks:\n";
+
+    @Test
+    void planChangesNothingAndFailureRestoresTheFilesOfAllHosts() throws Exception {
+        write("a", "old\n");
+        write("b", "old\n");
+        var playbook = """
+                - hosts: all
+                  gather_facts: false
+                  tasks:
+                    - lineinfile: path=DIR/{{ inventory_hostname }} line=new
+                    - shell: grep -q new DIR/{{ inventory_hostname }} && test {{ inventory_hostname }} = a
+                      changed_when: false
+                """;
+        prepare(playbook).close();
+        assertThat(directory.resolve("a")).hasContent("old");
+
+        getFailure(apply(playbook));
+        assertThat(directory.resolve("a")).hasContent("old");
+        assertThat(directory.resolve("b")).hasContent("old");
+    }
+
+    @RepeatedTest(3)
+    void changesNothingIfTwoHostsAreTheSameMachine() throws Exception {
+        isOneMachine = true;
+
+        var result = apply(PLAY.replace("hosts: a", "hosts: all")
+                + "    - copy: {content: x, dest: 'DIR/{{ inventory_hostname }}'}");
+
+        assertThat(result.outcome().toString()).containsPattern("(a and b|b and a) are the same machine");
+        assertThat(directory).isDirectoryNotContaining("regex:.*/[ab]");
+        assertThat(directory.resolve("host-a/lock")).doesNotExist();
+    }
+
+    @Test
+    void createsSeesFileThatAnEarlierCommandWrote() throws Exception {
+        succeed(PLAY + """
+                    - shell: echo data >DIR/data
+                    - shell: echo empty >DIR/data
+                      args: {creates: DIR/data}
+                    - shell: echo ran >DIR/other
+                      args: {removes: DIR/data}
+                """);
+
+        assertThat(directory.resolve("data")).hasContent("data");
+        assertThat(directory.resolve("other")).hasContent("ran");
+    }
+
+    @Test
+    void readsRegisteredOutputOf40Kilobytes() throws Exception {
+        succeed(PLAY + """
+                    - shell: head -c 40000 /dev/zero | tr '\\0' x; echo end
+                      register: result
+                    - copy: {content: whole, dest: DIR/whole}
+                      when: result.stdout | length == 40003 and result.stdout.endswith('end')
+                    - copy: {content: cut, dest: DIR/cut}
+                      when: result.stdout | length != 40003
+                """);
+
+        assertThat(directory.resolve("whole")).exists();
+        assertThat(directory.resolve("cut")).doesNotExist();
+    }
+
+    @Test
+    void rollsBackIfValueThatThePlanUsedChangesBeforeItsTask() throws Exception {
+        write("version", "1");
+        try (var plan = prepare(PLAY + """
+                    - copy: {content: first, dest: DIR/first}
+                    - slurp: {src: DIR/version}
+                      register: version
+                    - copy: {content: '{{ version.content | b64decode }}', dest: DIR/copy}
+                """)) {
+            write("version", "2");
+            getFailure(engine.apply(plan, listener));
+        }
+
+        assertThat(directory.resolve("first")).doesNotExist();
+        assertThat(directory.resolve("copy")).doesNotExist();
+    }
+
+    @Test
+    void runbookIncludesRoleWhoseDefaultsTheInventoryOverrides() throws Exception {
+        write("roles/app/defaults/main.yml", "{expected: default, port: 80}");
+        write("roles/app/templates/app.j2", "{{ expected }} {{ port }}\n");
+        write("roles/app/tasks/main.yml", "- template: src=app.j2 dest=" + directory + "/{{ inventory_hostname }}");
+
+        succeed("steps: [include_role: {name: app}]");
+
+        assertThat(directory.resolve("b")).hasContent("ready 80");
+    }
+
+    @Test
+    void refusesMissingFieldOfLoopResult() throws Exception {
+        plan(PLAY + """
+                    - {copy: {content: x, dest: 'DIR/{{ item }}'}, loop: [x], register: copies}
+                    - {debug: {msg: '{{ item.checksum | default(0) }}'}, loop: '{{ copies.results }}'}
+                """);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains("checksum");
+    }
+
+    @Test
+    void refusesToWriteResultThatLacksFields() throws Exception {
+        plan(PLAY + """
+                    - {stat: {path: DIR}, register: found}
+                    - {copy: {content: 'max_unavailable: ${name}_unavailable', dest: DIR/x}, register: copied, until: copied is succeeded}
+                    - copy: {content: '{{ found.stat | to_json }}', dest: DIR/y}
+                """);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains("whole result", "runbook.yml:6:");
+    }
+
+    @Test
+    void quotesTheConditionOfUntilAsItWasWritten() throws Exception {
+        var result =
+                apply(PLAY + "    - {command: 'false', register: check, until: check.rc == 0, retries: 1, delay: 0}");
+
+        assertThat(getFailure(result).summary()).contains("`check.rc == 0` is false");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "until: result.rc == 0",
+                "until: result.stdout == '3', failed_when: false",
+                "until: result is succeeded, changed_when: false",
+                "name: without a condition"
+            })
+    void repeatsCommandUntilItSucceeds(String keywords) throws Exception {
+        succeed(PLAY + "    - {shell: 'echo x >>DIR/log; wc -l <DIR/log; test $(wc -l <DIR/log) = 3', register: result,"
+                + " retries: 5, delay: 0, " + keywords + "}");
+
+        assertThat(directory.resolve("log")).hasContent("x\nx\nx");
+    }
+
+    @Test
+    void runsEveryCommandOnceAtItsPosition() throws Exception {
+        isProbeExecutionAllowed = false;
+        write("version", "echo version >>log");
+        try (var plan = prepare(PLAY + """
+                    - shell: echo backup >>log
+                    - {command: sh version, register: version, changed_when: false, check_mode: false}
+                    - {shell: echo wipe | tee -a log, register: wiped, changed_when: false}
+                    - {shell: echo end >>log, when: wiped.stdout == 'wipe' and version.rc == 0}
+                """)) {
+            assertThat(directory.resolve("log")).doesNotExist();
+            assertThat(engine.apply(plan, listener).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        }
+
+        assertThat(directory.resolve("log")).hasContent("backup\nversion\nwipe\nend");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | run-time-value     | command: echo text
+            true  | run-time-value     | command: touch ran, changed_when: false
+            true  | run-time-value     | command: touch ran, check_mode: false, when: first.rc == 0
+            false | probes-not-allowed | command: touch ran, changed_when: false, check_mode: false
+            """)
+    void refusesOutputOfCommandAsArgument(boolean runsProbes, String code, String task) throws Exception {
+        isProbeExecutionAllowed = runsProbes;
+        plan(PLAY + """
+                    - {command: 'false', register: first, ignore_errors: true}
+                    - {%s, register: result}
+                    - copy: {content: '{{ result.stdout }}', dest: DIR/x}
+                """.formatted(task));
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains(code, "runbook.yml:6:");
+        assertThat(directory.resolve("ran")).doesNotExist();
+    }
+
+    @Test
+    void usesOutputOfCommandThatMayRunAsProbe() throws Exception {
+        succeed(PLAY + """
+                    - {command: echo text, check_mode: false, register: result}
+                    - copy: {content: '{{ result.stdout }}', dest: DIR/x}
+                """);
+
+        assertThat(directory.resolve("x")).hasContent("text");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {debug: {var: item}, with_fileglob: DIR/*.db}   | before the command at
+            {debug: {var: item}, with_file: inventory.yml}  | before the command at
+            {copy: {src: /etc/passwd, dest: DIR/x}}         | before the command at
+            {setup: {}}                                     | gathering the facts again
+            """)
+    void refusesReadThatWouldMissTheEffectOfEarlierCommand(String task, String cause) throws Exception {
+        plan("- hosts: a\n  tasks:\n    - command: touch DIR/one.db\n    - " + task);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains(cause, "runbook.yml:4:");
+    }
+
+    @Test
+    void refusesThrottleOnlyIfTheBatchIsLarger() throws Exception {
+        var play = "- {hosts: all, serial: SIZE, gather_facts: false, tasks: [{command: 'true', throttle: 1}]}";
+
+        succeed(play.replace("SIZE", "1"));
+        plan(play.replace("SIZE", "2"));
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains("throttle", "serial");
+    }
+
+    @Test
+    void replacesOuterModuleDefaults() throws Exception {
+        succeed(PLAY + """
+                    - module_defaults: {copy: {force: false}}
+                      block:
+                        - copy: {content: old, dest: DIR/x}
+                        - {copy: {dest: DIR/x}, module_defaults: {copy: {content: new}}}
+                """);
+
+        assertThat(directory.resolve("x")).hasContent("new");
+    }
+
+    @Test
+    void hidesMessageOfFailureWithNoLog() throws Exception {
+        var result = apply(PLAY + """
+                    - {command: 'true', register: first}
+                    - {fail: {msg: tiger-lily}, no_log: true, when: first.rc == 0}
+                """);
+
+        assertThat(result.outcome().toString()).contains("hides its message").doesNotContain("tiger-lily");
+    }
+
+    @Test
+    void refusesRunOnceThatFirstHostMayNotReach() throws Exception {
+        write("once.yml", "- {command: 'true', run_once: true}");
+        plan("""
+                - hosts: all
+                  gather_facts: false
+                  tasks:
+                    - {stat: {path: 'DIR/{{ inventory_hostname }}'}, register: found}
+                    - {include_tasks: once.yml, when: not found.stat.exists}
+                """);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains("run_once");
+    }
+
+    @Test
+    @Tag("root")
+    void setsEnvironmentOnlyAfterTheSwitchToAnotherUser() throws Exception {
+        succeed(PLAY + """
+                    - shell: echo "$(id -un) $VALUE"; grep -c RUNBOOK_ENV /proc/$$/environ; true
+                      become: true
+                      become_user: daemon
+                      # The loader complains once in each program that gets the variable: sh, id and grep.
+                      environment: {VALUE: a  b, LD_PRELOAD: /missing.so}
+                      args: {chdir: /}
+                      register: result
+                    - assert: {that: ["result.stdout_lines == ['daemon a  b', '0']", result.stderr_lines | length == 3]}
+                """);
+    }
+
+    @Test
+    @Tag("root")
+    void givesFactsTheUserOfThePlayThatGatheredThem() throws Exception {
+        succeed("""
+                - {hosts: a, become: true, become_user: daemon}
+                - hosts: a
+                  gather_facts: false
+                  tasks:
+                    - assert: {that: "[ansible_user_id, ansible_user_dir, ansible_env.HOME] == ['daemon', '/usr/sbin', '/usr/sbin']"}
+                    - setup:
+                    - assert: {that: ansible_facts.user_id == 'root'}
+                """);
+    }
+
+    @Test
+    void givesTheFilesOnTheControllerTheirMode() throws Exception {
+        write("source/tool", "text");
+        assertThat(new ProcessBuilder("tar", "-cf", "archive.tar", "source")
+                        .directory(directory.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+
+        prepare(PLAY + """
+                    - check_mode: false
+                      delegate_to: localhost
+                      throttle: 1
+                      block:
+                        - file: {path: DIR/cache, state: directory, mode: 0710}
+                        - unarchive: {src: DIR/archive.tar, dest: DIR/cache, mode: 'u=rwx,go=', extra_opts: [--strip-components=1]}
+                    - copy: {src: DIR/cache/tool, dest: DIR/tool}
+                """).close();
+
+        assertThat(Files.getPosixFilePermissions(directory.resolve("cache")))
+                .isEqualTo(PosixFilePermissions.fromString("rwx--x---"));
+        assertThat(Files.getPosixFilePermissions(directory.resolve("cache/tool")))
+                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
+    void expandsTildeAndIgnoresLabelsWithoutSelinux() throws Exception {
+        var path = "~/" + Path.of(System.getenv("HOME")).toRealPath().relativize(directory.resolve("x"));
+        var label = Files.exists(Path.of("/sys/fs/selinux/enforce")) ? "" : ", setype: etc_t";
+
+        succeed(PLAY + "    - copy: {content: x, dest: '" + path + "'" + label + "}");
+
+        assertThat(directory.resolve("x")).hasContent("x");
+    }
+
+    @Test
+    void failsDuringTheRunIfOnlySomeResultsDefineVariable() throws Exception {
+        var playbook = PLAY + """
+                    - {shell: sh -c 'echo VERSION', register: version, changed_when: false}
+                    - {set_fact: {syntax: new}, when: version.stdout == '2'}
+                    - copy: {content: '{{ syntax }}', dest: DIR/x}
+                """;
+
+        assertThat(getFailure(apply(playbook.replace("VERSION", "1"))).summary())
+                .contains("\"syntax\" is undefined");
+        succeed(playbook.replace("VERSION", "2"));
+        assertThat(directory.resolve("x")).hasContent("new");
+    }
+
+    @Test
+    void namesTheLineOfTaskThatNeedsTheOutputOfChange() throws Exception {
+        plan(PLAY + """
+                    - {command: touch DIR/x, register: touched}
+                    - copy: {content: '{{ touched.stdout }}', dest: DIR/y}
+                """);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .extracting(Problem::where)
+                .asString()
+                .contains("runbook.yml:5:");
+    }
+
+    @Test
+    void omitsArgumentThatDependsOnResult() throws Exception {
+        succeed(PLAY + """
+                    - {stat: {path: DIR/missing}, register: old}
+                    - copy: {content: x, dest: DIR/x, mode: '{{ old.stat.mode | default(omit) }}'}
+                """);
+
+        assertThat(directory.resolve("x")).hasContent("x");
+    }
+
+    @Test
+    void plansNoChangeForConvergedStepWhoseGuardHolds() throws Exception {
+        write("x", "x");
+
+        try (var prepared = prepare(PLAY + """
+                    - {stat: {path: DIR/x}, register: old}
+                    - {copy: {content: x, dest: DIR/x}, when: old.stat.exists}
+                """)) {
+            assertThat(prepared.plan().hasChanges()).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {mount: {path: /mnt, state: mounted}}                    | mount
+            {command: 'true', args: {creates: DIR/x}, retries: 2}    | repeating a command
+            {command: 'true', async: 5}                              | async
+            {copy: {content: x, dest: DIR/x, colour: red}}           | colour
+            {debug: {msg: '{{ lookup(''pipe'', ''true'') }}'}}       | pipe
+            {copy: {content: '{{ nobody_sets_this }}', dest: DIR/x}} | nobody_sets_this
+            {block: [ping: {}], become_usr: daemon}                  | become_usr
+            {include_tasks: other.yml, become_user: daemon}          | become_user
+            {shell: 'true', args: {creates: $DATA/x}}                | $NAME
+            {debug: {var: '{{ item }}'}, loop: [1 + 1]}              | computed
+            {command: 'true', vars: {ansible_user: daemon}}          | ansible_user
+            {command: 'true', vars: {ansible_connection: ssh}}       | ansible_connection
+            {lineinfle: {path: DIR/x, line: x}}                      | did you mean lineinfile?
+            {command: 'true', become_flags: -i}                                                | become_flags
+            {command: 'true', args: {chdir: '~'}}                                              | ~
+            {command: 'true', register: r, failed_when: r.delta is defined}                    | delta
+            {copy: {content: x, dest: DIR/x}, register: r, changed_when: r.dest is defined} | dest
+            {copy: {content: x, dest: DIR/x}, register: r, until: r is not changed}            | repeating copy
+            """)
+    void refusesTaskWithItsLineBeforeAnyChange(String task, String cause) throws Exception {
+        assertThat(plan(PLAY + "    - copy: {content: x, dest: DIR/first}\n    - " + task))
+                .isNotInstanceOf(PlanResult.PreparedPlan.class);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains(cause, "runbook.yml:5:");
+        assertThat(directory.resolve("first")).doesNotExist();
+    }
+
+    private void succeed(String text) throws Exception {
+        assertThat(apply(text).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+
+    private void write(String name, String text) throws IOException {
+        Files.createDirectories(directory.resolve(name).getParent());
+        Files.writeString(directory.resolve(name), text);
+    }
+}
