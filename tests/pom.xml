@@ -15,6 +15,8 @@
   <properties>
     <!-- Each class gets its own thread, which waits for its fleet and for a permit from FleetGuard. -->
     <test.parallelism>32</test.parallelism>
+    <!-- There is no jar to install. -->
+    <maven.install.skip>true</maven.install.skip>
   </properties>
 
   <dependencies>
@@ -86,6 +88,19 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- This module has only tests. -->
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <profile>
       <id>tests</id>
@@ -129,6 +144,12 @@
         <dependency>
           <groupId>dev.runbook</groupId>
           <artifactId>runbook-cli</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.runbook</groupId>
+          <artifactId>runbook-controller</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

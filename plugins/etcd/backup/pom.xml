@@ -137,6 +137,12 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>dev.runbook</groupId>
+          <artifactId>runbook-etcd-cluster</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>net.jqwik</groupId>
           <artifactId>jqwik</artifactId>
           <scope>test</scope>

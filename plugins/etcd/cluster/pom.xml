@@ -15,6 +15,8 @@
 
   <properties>
     <test.jar.skip>false</test.jar.skip>
+    <!-- The failure simulations compute for a long time, so they need the optimizing compiler and the collector with the best throughput. -->
+    <test.jvm>-XX:+UseParallelGC -Xmn512m</test.jvm>
   </properties>
 
   <dependencies>
@@ -56,6 +58,18 @@
         <dependency>
           <groupId>dev.runbook</groupId>
           <artifactId>runbook-etcd-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.runbook</groupId>
+          <artifactId>runbook-language</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.runbook</groupId>
+          <artifactId>runbook-runtime</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

@@ -46,12 +46,6 @@
         </dependency>
         <dependency>
           <groupId>dev.runbook</groupId>
-          <artifactId>runbook-language</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>dev.runbook</groupId>
           <artifactId>runbook-transport</artifactId>
           <type>test-jar</type>
           <scope>test</scope>

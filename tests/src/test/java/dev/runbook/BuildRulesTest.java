@@ -49,6 +49,31 @@ class BuildRulesTest {
                 .isEmpty();
     }
 
+    /** A test of several packages may be in their parent. The subject of the module "tests" is the whole product. */
+    @Test
+    void placesEveryTestInPackageOfItsModule() throws IOException {
+        var sources = readTestSources();
+        var misplaced = new ArrayList<String>();
+        sources.forEach((file, source) -> {
+            var path = CliRunner.home().relativize(file).toString();
+            var parts = path.substring(0, path.lastIndexOf('/')).split("src/test/java/", 2);
+            var module = parts[0];
+            var directory = parts[1];
+            var declaration = "package " + directory.replace('/', '.') + ";";
+            if (source.lines().noneMatch(declaration::equals)) {
+                misplaced.add(path + " does not declare the package of its directory");
+            }
+            var subject = path.endsWith("Test.java") ? directory : directory.replaceFirst("/testing$", "");
+            if (!module.equals("tests/")
+                    && !Files.isDirectory(CliRunner.home().resolve(module + "src/main/java/" + subject))) {
+                misplaced.add(path + " is in a package that the main code of its module does not have");
+            }
+        });
+
+        assertThat(sources).isNotEmpty();
+        assertThat(misplaced).isEmpty();
+    }
+
     /** The launcher builds no test jars, so it would fail on such a dependency. */
     @Test
     void declaresTestDependenciesOnlyInProfile() throws IOException {

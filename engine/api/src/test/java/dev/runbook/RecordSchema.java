@@ -13,7 +13,7 @@ import java.util.function.Function;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Derives a JSON Schema (2020-12) from record types. The schema describes the JSON that dev.runbook.json writes. */
+/** Derives a JSON Schema (2020-12) from record types. The schema describes the JSON that the engine writes. */
 public final class RecordSchema {
     private static final JsonMapper MAPPER = new JsonMapper();
 

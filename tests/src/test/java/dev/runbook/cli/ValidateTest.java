@@ -35,7 +35,8 @@ class ValidateTest {
 
     @Test
     void failsOnWarningsOnlyInStrictMode() {
-        var warned = CliRunner.home().resolve("plugins/etcd/steps/src/test/resources/lint/no-final-check/fires.yml");
+        var warned =
+                CliRunner.home().resolve("plugins/etcd/operations/src/test/resources/lint/no-final-check/fires.yml");
 
         assertThat(run("validate", warned.toString()).expect(ExitCode.DONE).stderr())
                 .contains("warning[RB113]", "no errors found");

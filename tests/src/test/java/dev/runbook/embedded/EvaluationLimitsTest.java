@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import java.io.IOException;
@@ -14,12 +15,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a template, an expression or a regular expression that needs too much fails the plan at its line. */
 @Tag("slow")
+@ResourceLock(ControlPlanes.NO_FLEET)
 class EvaluationLimitsTest extends LocalShellsTestBase {
     private static final String TEMPLATE_STEP = "steps: [{template: {src: t.j2, dest: DIR/out}}]";
     private static final String LETTERS = "a".repeat(60);
@@ -33,51 +35,11 @@ class EvaluationLimitsTest extends LocalShellsTestBase {
                 "all: {hosts: {a: {}}, children: {" + LETTERS + ": {}}, vars: {ansible_connection: local}}");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
-        characters ; {% for i in range(1000) %}{{ 'x' * 16000000 }}{% endfor %}
-        characters ; {{ ['x' * 16000000] * 1000 }}
-        characters ; {{ ('x' * 100000) | replace('x', 'y' * 100000) }}
-        characters ; {{ ('x\\n' * 100000) | indent(1000000) }}
-        characters ; {{ ('x' * 100000) | regex_replace('x', 'y' * 100000) }}
-        memory     ; {% set all = [] %}{% for i in range(99999) %}{{ all.append(''.ljust(9000000)) }}{% endfor %}
-        """)
-    void rejectsTemplateThatGrows(String reason, String template) throws Exception {
-        Files.writeString(directory.resolve("t.j2"), "first line\n" + template);
-
-        assertRejected(NEVER, TEMPLATE_STEP, "evaluation-limit", "t.j2:2:", reason);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{% set r = range(99999) %}{% for i in r %}{% for j in r %}{% endfor %}{% endfor %}",
-                "{% macro f(n) %}{% if n %}{% set _ = f(n - 1) ~ f(n - 1) ~ f(n - 1) ~ f(n - 1) %}{% endif %}"
-                        + "{% endmacro %}{{ f(14) }}",
-                "{{ range(99999) | unique }}",
-                "{{ ('a' * 60) is match('(.*a){20}b') }}",
-                "{{ ('a' * 60) | regex_search('(.*a){20}b') }}",
-                "{{ ('a' * 60) | regex_replace('(.*a){20}b', '') }}"
-            })
-    void rejectsTemplateThatDoesNotEnd(String template) throws Exception {
-        Files.writeString(directory.resolve("t.j2"), "first line\n" + template);
-
-        assertRejected(SHORT, TEMPLATE_STEP, "evaluation-limit", "t.j2:2:", "CPU time");
-    }
-
     @Test
     void rejectsRegularExpressionThatOverflowsStack() throws Exception {
         Files.writeString(directory.resolve("t.j2"), "first line\n{{ ('ab' * 500000) is match('(a|bc?)*$') }}");
 
         assertRejected(NEVER, TEMPLATE_STEP, "evaluation-limit", "t.j2:2:", "too deeply");
-    }
-
-    @Test
-    void acceptsTemplateWhoseLargeValuesAreTemporary() throws Exception {
-        Files.writeString(
-                directory.resolve("t.j2"), "{% for i in range(70) %}{{ ''.ljust(9000000) == '' }}{% endfor %}");
-
-        assertThat(plan(TEMPLATE_STEP)).isInstanceOf(PlanResult.PreparedPlan.class);
     }
 
     @ParameterizedTest
@@ -123,14 +85,6 @@ class EvaluationLimitsTest extends LocalShellsTestBase {
         var step = "steps: [{lineinfile: {path: DIR/file, regexp: '^(((a)|(bc?)))*$', line: x}}]";
 
         assertRejected(NEVER, step, "evaluation-limit", "runbook.yml:2:", "repeats too often");
-    }
-
-    @Test
-    void rejectsConditionWithTooManyBranches() throws Exception {
-        Files.writeString(
-                directory.resolve("t.j2"), "first line\n{% if 1 %}" + "{% elif 0 %}".repeat(501) + "{% endif %}");
-
-        assertRejected(NEVER, TEMPLATE_STEP, "jinja-unsupported", "t.j2:2:", "branches");
     }
 
     private void assertRejected(Duration cpuLimit, String sections, String code, String position, String reason)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.RecoveryListener;
@@ -16,15 +17,16 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.journal.JournalFile;
-import dev.runbook.system.RevertRunTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests that a host stores only its own part of a plan, and that another controller can still take over the run. */
+@ResourceLock(ControlPlanes.NO_FLEET)
 class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener {
     private static final String WRITE =
             "{copy: {dest: 'DIR/{{ inventory_hostname }}.conf', content: 'for {{ inventory_hostname }}'}},";
@@ -327,7 +329,7 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
                 "{hosts: b, command: {argv: [sh, -c, 'printf new >DIR/b.new'], undo: [rm, DIR/b.new]}},"
                         + "{copy: {dest: 'DIR/{{ inventory_hostname }}.new', content: new}, notify: log}, {meta: flush_handlers},"
                         + laterSteps,
-                "handlers: [{name: log, " + RevertRunTest.LOG + "}]");
+                "handlers: [{name: log, " + LOG + "}]");
     }
 
     private void stopAndLoseController(String steps) throws Exception {

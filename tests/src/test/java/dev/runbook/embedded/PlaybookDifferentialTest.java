@@ -2,7 +2,9 @@ package dev.runbook.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.AnsibleBinary;
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -24,9 +26,11 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Compares playbooks, handlers, host facts and the types of values with ansible-core. The property {@code playbooks} sets the number of generated plays, {@code plays} selects some by a pattern such as {@code p36_}, and {@code ansible} names another ansible-playbook. */
 @Tag("slow")
+@ResourceLock(ControlPlanes.NO_FLEET)
 class PlaybookDifferentialTest extends LocalShellsTestBase {
     private static final List<String> TOPICS = List.of("h0", "h1", "h2", "h3", "topic", "role");
 
@@ -420,7 +424,7 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 "LC_ALL=C.UTF-8",
                 "ANSIBLE_HOME=" + directory.resolve("ansible"),
                 "ANSIBLE_PIPELINING=1",
-                binary.isEmpty() ? run("../../fleet/ansible").lines().toList().getLast() : binary,
+                binary.isEmpty() ? AnsibleBinary.find() : binary,
                 "--inventory=" + directory.resolve("inventory.yml"),
                 "--extra-vars=ansible_python_interpreter={{ansible_playbook_python}}",
                 Files.writeString(directory.resolve("playbook.yml"), playbook).toString()));

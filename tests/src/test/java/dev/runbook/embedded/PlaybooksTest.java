@@ -3,6 +3,7 @@ package dev.runbook.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
@@ -13,11 +14,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks what a playbook gains over Ansible, and what is refused. {@link PlaybookDifferentialTest} compares the rest. */
+@ResourceLock(ControlPlanes.NO_FLEET)
 class PlaybooksTest extends LocalShellsTestBase {
     private static final String PLAY = "- hosts: a\n  gather_facts: false\n  tasks:\n";
 
@@ -111,20 +114,6 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
-    void refusesMissingFieldOfLoopResult() throws Exception {
-        plan(PLAY + """
-                    - {copy: {content: x, dest: 'DIR/{{ item }}'}, loop: [x], register: copies}
-                    - {debug: {msg: '{{ item.checksum | default(0) }}'}, loop: '{{ copies.results }}'}
-                """);
-
-        assertThat(problems)
-                .filteredOn(Problem::isError)
-                .singleElement()
-                .asString()
-                .contains("checksum");
-    }
-
-    @Test
     void refusesToWriteResultThatLacksFields() throws Exception {
         plan(PLAY + """
                     - {stat: {path: DIR}, register: found}
@@ -212,23 +201,6 @@ class PlaybooksTest extends LocalShellsTestBase {
         assertThat(directory.resolve("x")).hasContent("text");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            {debug: {var: item}, with_fileglob: DIR/*.db}   | before the command at
-            {debug: {var: item}, with_file: inventory.yml}  | before the command at
-            {copy: {src: /etc/passwd, dest: DIR/x}}         | before the command at
-            {setup: {}}                                     | gathering the facts again
-            """)
-    void refusesReadThatWouldMissTheEffectOfEarlierCommand(String task, String cause) throws Exception {
-        plan("- hosts: a\n  tasks:\n    - command: touch DIR/one.db\n    - " + task);
-
-        assertThat(problems)
-                .filteredOn(Problem::isError)
-                .singleElement()
-                .asString()
-                .contains(cause, "runbook.yml:4:");
-    }
-
     @Test
     void refusesThrottleOnlyIfTheBatchIsLarger() throws Exception {
         var play = "- {hosts: all, serial: SIZE, gather_facts: false, tasks: [{command: 'true', throttle: 1}]}";
@@ -263,24 +235,6 @@ class PlaybooksTest extends LocalShellsTestBase {
                 """);
 
         assertThat(result.outcome().toString()).contains("hides its message").doesNotContain("tiger-lily");
-    }
-
-    @Test
-    void refusesRunOnceThatFirstHostMayNotReach() throws Exception {
-        write("once.yml", "- {command: 'true', run_once: true}");
-        plan("""
-                - hosts: all
-                  gather_facts: false
-                  tasks:
-                    - {stat: {path: 'DIR/{{ inventory_hostname }}'}, register: found}
-                    - {include_tasks: once.yml, when: not found.stat.exists}
-                """);
-
-        assertThat(problems)
-                .filteredOn(Problem::isError)
-                .singleElement()
-                .asString()
-                .contains("run_once");
     }
 
     @Test
@@ -359,21 +313,6 @@ class PlaybooksTest extends LocalShellsTestBase {
                 .contains("\"syntax\" is undefined");
         succeed(playbook.replace("VERSION", "2"));
         assertThat(directory.resolve("x")).hasContent("new");
-    }
-
-    @Test
-    void namesTheLineOfTaskThatNeedsTheOutputOfChange() throws Exception {
-        plan(PLAY + """
-                    - {command: touch DIR/x, register: touched}
-                    - copy: {content: '{{ touched.stdout }}', dest: DIR/y}
-                """);
-
-        assertThat(problems)
-                .filteredOn(Problem::isError)
-                .singleElement()
-                .extracting(Problem::where)
-                .asString()
-                .contains("runbook.yml:5:");
     }
 
     @Test

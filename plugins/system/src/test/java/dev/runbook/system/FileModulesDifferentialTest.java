@@ -3,12 +3,12 @@ package dev.runbook.system;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.AnsibleBinary;
+import dev.runbook.LocalBinaries;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.TextEdit;
 import dev.runbook.api.model.FileMode;
 import dev.runbook.api.model.SecretText;
-import dev.runbook.cli.differential.Ansible;
-import dev.runbook.cli.differential.Site;
 import dev.runbook.engine.transport.shell.script.ShellLibrary;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -111,12 +111,12 @@ class FileModulesDifferentialTest {
     record ModeCase(String mode, String current, boolean directory, int umask) {}
 
     @Test
-    void editsTextLikeAnsibleOrRefuses() throws IOException {
+    void editsTextLikeAnsibleOrRefuses() throws IOException, InterruptedException {
         var cases = Stream.generate(this::generateEdit)
                 .filter(each -> !each.hasTextThatAnsibleMisses() && !each.hasStrayMarker())
                 .limit(COUNT)
                 .toList();
-        var answers = Ansible.callModules(directory, cases);
+        var answers = callModules(directory, cases);
         var differences = new ArrayList<String>();
         int changed = 0;
         int refused = 0;
@@ -144,7 +144,7 @@ class FileModulesDifferentialTest {
     }
 
     @Test
-    void evaluatesSymbolicModesLikeAnsibleInPlannerAndShell() throws IOException {
+    void evaluatesSymbolicModesLikeAnsibleInPlannerAndShell() throws IOException, InterruptedException {
         var cases = Stream.generate(() -> new ModeCase(
                         generateClause() + repeat(2, () -> "," + generateClause()),
                         "%04o".formatted(random.nextInt(010000)),
@@ -152,7 +152,7 @@ class FileModulesDifferentialTest {
                         random.nextInt(0100)))
                 .limit(COUNT)
                 .toList();
-        var expected = Ansible.callModules(directory, cases).stream()
+        var expected = callModules(directory, cases).stream()
                 .map(Optional::orElseThrow)
                 .toList();
         var script = new StringBuilder(
@@ -168,7 +168,8 @@ class FileModulesDifferentialTest {
                             each.directory() ? "/" : "/bin/sh"));
         }
         assertThat(predicted).isEqualTo(expected);
-        assertThat(Site.run(
+        assertThat(LocalBinaries.run(
+                                Path.of("."),
                                 "sh",
                                 Files.writeString(directory.resolve("modes.sh"), script)
                                         .toString())
@@ -302,5 +303,21 @@ class FileModulesDifferentialTest {
 
     private boolean chance(int percent) {
         return random.nextInt(100) < percent;
+    }
+
+    /** Returns the answers of {@code file_modules.py}, which calls Ansible's modules without a playbook. */
+    private static List<Optional<String>> callModules(Path directory, List<? extends Record> cases)
+            throws IOException, InterruptedException {
+        JsonMapper.shared().writeValue(directory.resolve("cases"), cases);
+        var output = LocalBinaries.run(
+                Path.of("."),
+                "env",
+                "PYTHONPATH=" + Path.of(AnsibleBinary.find()).resolveSibling("python"),
+                "/usr/bin/python3",
+                "src/test/resources/oracles/file_modules.py",
+                directory.toString());
+        return Stream.of(JsonMapper.shared().readValue(output, String[].class))
+                .map(Optional::ofNullable)
+                .toList();
     }
 }

@@ -24,14 +24,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the revert of finished runs, apart from the file trees that {@code RevertSequencesTest} generates. */
 @Tag("slow")
-public class RevertRunTest extends LocalShellsTestBase {
+class RevertRunTest extends LocalShellsTestBase {
     private static final String WRITE =
             "steps: [copy: {dest: 'DIR/{{ inventory_hostname }}.txt', content: %s, mode: '0644'}]";
 
     private static final String WRITE_SECRET =
             "{hosts: a, copy: {dest: DIR/file, content: '{{ inputs.%s }}', mode: '0600'}}";
-    static final String LOG = "command: {argv: [sh, -c, 'echo do >>DIR/{{ inventory_hostname }}.log'],"
-            + " undo: [sh, -c, 'echo undo >>DIR/{{ inventory_hostname }}.log']}";
 
     @Test
     void namesLaterRunAndRevertsOnceThatRunIsReverted() throws Exception {

@@ -1,7 +1,7 @@
 package dev.runbook.cli.differential;
 
+import dev.runbook.AnsibleBinary;
 import dev.runbook.cli.differential.Scenario.Step;
-import dev.runbook.cli.testing.CliRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,8 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Applies scenarios with the real ansible-playbook. The property {@code differential.ansible} selects the binary. */
 final class Ansible {
@@ -24,36 +22,8 @@ final class Ansible {
 
     private Ansible() {}
 
-    /**
-     * Returns the path of ansible-playbook. The version in Debian 12 cannot serve as the reference, because it drops the
-     * setuid bit, the ACL and the extended attributes of a replaced file, and ignores the group of a setgid directory.
-     */
-    static String findBinary() throws IOException {
-        var selected = System.getProperty("differential.ansible");
-        return selected != null
-                ? selected
-                : Site.run(CliRunner.home().resolve("fleet/ansible").toString())
-                        .lines()
-                        .toList()
-                        .getLast();
-    }
-
-    /** Returns the answers of {@code file_modules.py}, which calls Ansible's modules without a playbook. */
-    static List<Optional<String>> callModules(Path directory, List<? extends Record> cases) throws IOException {
-        JsonMapper.shared().writeValue(directory.resolve("cases"), cases);
-        var output = Site.run(
-                "env",
-                "PYTHONPATH=" + Path.of(findBinary()).resolveSibling("python"),
-                "/usr/bin/python3",
-                "src/test/resources/oracles/file_modules.py",
-                directory.toString());
-        return Stream.of(JsonMapper.shared().readValue(output, String[].class))
-                .map(Optional::ofNullable)
-                .toList();
-    }
-
     static String readVersion() throws IOException {
-        return Site.run(findBinary(), "--version").lines().findFirst().orElseThrow();
+        return Site.run(AnsibleBinary.find(), "--version").lines().findFirst().orElseThrow();
     }
 
     /** Applies all scenarios in one playbook, because Ansible takes longer to start than to apply a scenario. */
@@ -103,7 +73,7 @@ final class Ansible {
                 "ANSIBLE_CONNECTION_PLUGINS=" + PLUGINS,
                 "ANSIBLE_HOME=" + directory.resolve("ansible"),
                 "ANSIBLE_REMOTE_TMP=" + directory.resolve("ansible-remote"),
-                findBinary(),
+                AnsibleBinary.find(),
                 "--inventory=host,",
                 "--connection=forked",
                 "--extra-vars=ansible_python_interpreter={{ansible_playbook_python}}",

@@ -178,7 +178,7 @@ class CiDocTest {
         var file = checkout.resolve(name);
         SchemaFactory.newInstance(XMLConstants.W3C_XML_SCHEMA_NS_URI)
                 .newSchema(CliRunner.home()
-                        .resolve("engine/reports/src/test/resources/report/junit.xsd")
+                        .resolve("engine/controller/src/test/resources/report/junit.xsd")
                         .toFile())
                 .newValidator()
                 .validate(new StreamSource(file.toFile()));

@@ -245,7 +245,7 @@ public final class PreviousRun {
         }
     }
 
-    Optional<RunLock> lock() {
+    public Optional<RunLock> lock() {
         return lock;
     }
 

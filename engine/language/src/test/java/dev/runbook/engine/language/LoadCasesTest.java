@@ -35,7 +35,7 @@ public class LoadCasesTest {
         assertLoadsWithExpectedResult(CASES.resolve(name));
     }
 
-    static void assertLoadsWithExpectedResult(Path directory) throws IOException {
+    public static void assertLoadsWithExpectedResult(Path directory) throws IOException {
         var request = buildRequest(directory);
         var hasRunbook = Files.exists(directory.resolve("runbook.yml"))
                 || !request.runbook().toString().equals("runbook.yml");

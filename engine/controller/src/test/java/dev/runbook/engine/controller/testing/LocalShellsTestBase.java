@@ -43,23 +43,27 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Plans and applies runbooks on two hosts, a and b, that are local shells. */
 public abstract class LocalShellsTestBase {
-    @TempDir
-    Path directory;
+    /** A step that logs each execution and each undo in a file of its host. */
+    protected static final String LOG = "command: {argv: [sh, -c, 'echo do >>DIR/{{ inventory_hostname }}.log'],"
+            + " undo: [sh, -c, 'echo undo >>DIR/{{ inventory_hostname }}.log']}";
 
-    final List<Problem> problems = new ArrayList<>();
-    final List<String> messages = new CopyOnWriteArrayList<>();
-    final List<SensitiveString> vaultPasswords = new ArrayList<>();
-    final List<RunbookLoadRequest.InputArgument> extraVariables = new ArrayList<>();
-    final Set<String> unreachableHosts = ConcurrentHashMap.newKeySet();
-    boolean isProbeExecutionAllowed = true;
-    boolean isOneMachine;
-    boolean isLocalhostStateless;
-    Engine engine;
+    @TempDir
+    protected Path directory;
+
+    protected final List<Problem> problems = new ArrayList<>();
+    protected final List<String> messages = new CopyOnWriteArrayList<>();
+    protected final List<SensitiveString> vaultPasswords = new ArrayList<>();
+    protected final List<RunbookLoadRequest.InputArgument> extraVariables = new ArrayList<>();
+    protected final Set<String> unreachableHosts = ConcurrentHashMap.newKeySet();
+    protected boolean isProbeExecutionAllowed = true;
+    protected boolean isOneMachine;
+    protected boolean isLocalhostStateless;
+    protected Engine engine;
 
     /** The number of scripts that the hosts have received. Each script is one round trip. */
-    final AtomicInteger scripts = new AtomicInteger();
+    protected final AtomicInteger scripts = new AtomicInteger();
 
-    final RunListener listener = new RunListener() {
+    protected final RunListener listener = new RunListener() {
         @Override
         public void accept(RunEvent event) {
             if (event instanceof RunEvent.ActionEnded ended
@@ -78,7 +82,7 @@ public abstract class LocalShellsTestBase {
     };
 
     @BeforeEach
-    void createEngine() throws IOException {
+    protected void createEngine() throws IOException {
         Files.writeString(
                 directory.resolve("inventory.yml"),
                 "all: {hosts: {a: {}, b: {}}, vars: {ansible_connection: local, expected: ready, unused:"
@@ -122,32 +126,32 @@ public abstract class LocalShellsTestBase {
         return new CountingTransport(new LocalTransport(), scripts);
     }
 
-    static OperationFailure getFailure(RunResult result) {
+    protected static OperationFailure getFailure(RunResult result) {
         assertThat(result.outcome()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
         return ((RunEvent.StopCause.ActionFailed) ((RunOutcome.RolledBackOutcome) result.outcome()).cause()).failure();
     }
 
-    RunResult apply(String sections) throws UsageException, IOException {
+    protected RunResult apply(String sections) throws UsageException, IOException {
         try (var plan = prepare(sections)) {
             return engine.apply(plan, listener);
         }
     }
 
-    PlanResult.PreparedPlan prepare(String sections) throws UsageException, IOException {
+    protected PlanResult.PreparedPlan prepare(String sections) throws UsageException, IOException {
         if (!(plan(sections) instanceof PlanResult.PreparedPlan plan)) {
             throw new AssertionError("the runbook was rejected: " + problems);
         }
         return plan;
     }
 
-    PlanResult planRevert(String run, Optional<String> limit) throws UsageException {
+    protected PlanResult planRevert(String run, Optional<String> limit) throws UsageException {
         var all = createRequest();
         var request =
                 new RunbookLoadRequest(all.runbook(), all.inventories(), List.of(), limit, Set.of(), all.environment());
         return engine.planRevertFromRecords(engine.findRun(run), request, problems::addAll);
     }
 
-    String revert(String run, Optional<String> limit) throws Exception {
+    protected String revert(String run, Optional<String> limit) throws Exception {
         var planned = planRevert(run, limit);
         assertThat(planned).isInstanceOf(PlanResult.PreparedPlan.class);
         try (var plan = (PlanResult.PreparedPlan) planned) {
@@ -157,7 +161,7 @@ public abstract class LocalShellsTestBase {
         }
     }
 
-    RunbookLoadRequest createRequest() {
+    protected RunbookLoadRequest createRequest() {
         return new RunbookLoadRequest(
                 directory.resolve("runbook.yml"),
                 List.of(directory.resolve("inventory.yml")),
@@ -168,7 +172,7 @@ public abstract class LocalShellsTestBase {
     }
 
     /** Plans a playbook, or a runbook with the given sections, in which DIR stands for the test's directory. */
-    PlanResult plan(String sections) throws UsageException, IOException {
+    protected PlanResult plan(String sections) throws UsageException, IOException {
         Files.writeString(
                 directory.resolve("runbook.yml"),
                 (sections.startsWith("- ") ? "" : "hosts: all\n") + sections.replace("DIR", directory.toString()));

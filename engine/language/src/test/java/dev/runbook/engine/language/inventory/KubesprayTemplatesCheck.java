@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares the templates of Kubespray with ansible-core. No test suite includes this class, because it needs a checkout of
  * Kubespray, the collection ansible.utils and Python's netaddr:
  *
- * <pre>./mvnw -pl tests -am package -Dtest=KubesprayTemplatesCheck -Dkubespray=DIRECTORY</pre>
+ * <pre>./mvnw -pl engine/language -am package -Dtest=KubesprayTemplatesCheck -Dkubespray=DIRECTORY</pre>
  */
 class KubesprayTemplatesCheck {
     @Test

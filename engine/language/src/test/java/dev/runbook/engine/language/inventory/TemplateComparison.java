@@ -2,8 +2,8 @@ package dev.runbook.engine.language.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.AnsibleBinary;
 import dev.runbook.api.model.Problem;
-import dev.runbook.cli.differential.Ansible;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
@@ -38,7 +38,7 @@ record TemplateComparison(String template, Optional<String> expected, Optional<S
         JsonMapper.shared().writeValue(input, templates);
         var builder = new ProcessBuilder(
                 "env",
-                "PYTHONPATH=" + Path.of(Ansible.findBinary()).resolveSibling("python"),
+                "PYTHONPATH=" + Path.of(AnsibleBinary.find()).resolveSibling("python"),
                 "/usr/bin/python3",
                 RESOURCES.resolve("render.py").toString(),
                 inventoryFile.toString(),

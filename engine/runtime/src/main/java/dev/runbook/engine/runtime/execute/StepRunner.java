@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Executes pending actions on all of their hosts in parallel. */
-public record StepRunner(
+record StepRunner(
         NodeSet fleet, RunEventRecorder log, Clock clock, RunCancellationSignal interrupt, String run, long epoch) {
     /** The maximum number of times that the actions on a host are retried after the connection to the host is lost. */
     private static final int MAX_RETRIES = 2;

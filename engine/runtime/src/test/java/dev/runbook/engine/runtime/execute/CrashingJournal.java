@@ -18,7 +18,7 @@ public final class CrashingJournal implements RunJournal {
      * Creates a journal that crashes after the given number of events. If {@code nodesContinue} is true, the nodes
      * finish their current batch and the crash occurs at the next request. Otherwise, the nodes stop immediately.
      */
-    CrashingJournal(RunJournal delegate, int remainingEvents, boolean nodesContinue) {
+    public CrashingJournal(RunJournal delegate, int remainingEvents, boolean nodesContinue) {
         this.delegate = delegate;
         this.remainingEvents = remainingEvents;
         this.nodesContinue = nodesContinue;
@@ -35,7 +35,7 @@ public final class CrashingJournal implements RunJournal {
     }
 
     /** Runs a task and returns whether the simulated crash occurred. */
-    static boolean runUntilCrash(Runnable run) {
+    public static boolean runUntilCrash(Runnable run) {
         try {
             run.run();
             return false;

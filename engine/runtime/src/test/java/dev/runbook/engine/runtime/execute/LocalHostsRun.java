@@ -60,11 +60,11 @@ public final class LocalHostsRun {
     private Optional<RunEvent.RunPlanned> completePlan = Optional.empty();
 
     /** Plans a runbook that uses {@link MinimalSteps}. The files and the journal are written to {@code directory}. */
-    LocalHostsRun(Path directory, String runbook, NamespacedHost... hosts) throws IOException {
+    public LocalHostsRun(Path directory, String runbook, NamespacedHost... hosts) throws IOException {
         this(MinimalSteps.CATALOG, directory, runbook, hosts);
     }
 
-    LocalHostsRun(Catalog catalog, Path directory, String runbook, NamespacedHost... hosts) throws IOException {
+    public LocalHostsRun(Catalog catalog, Path directory, String runbook, NamespacedHost... hosts) throws IOException {
         this.hosts = List.of(hosts);
         this.journal = directory.resolve("journal.jsonl");
         var names = this.hosts.stream().map(NamespacedHost::name).toList();
@@ -109,7 +109,7 @@ public final class LocalHostsRun {
         return JournalFile.replayEvents(events());
     }
 
-    RunOutcome apply() {
+    public RunOutcome apply() {
         return applyUntil(_ -> false).orElseThrow();
     }
 
@@ -117,11 +117,11 @@ public final class LocalHostsRun {
      * Applies the plan, and kills the controller right after the first journal event that matches the predicate.
      * Returns empty if the controller was killed.
      */
-    Optional<RunOutcome> applyUntil(Predicate<RunEvent> killAfter) {
+    public Optional<RunOutcome> applyUntil(Predicate<RunEvent> killAfter) {
         return newController().run(killAfter, executor -> executor.applyPlan(plan, CALL, List::of));
     }
 
-    RunOutcome resume() {
+    public RunOutcome resume() {
         return resumeUntil(_ -> false).orElseThrow();
     }
 
@@ -129,7 +129,7 @@ public final class LocalHostsRun {
         return newController().run(killAfter, executor -> executor.resume(List.of()));
     }
 
-    RunOutcome rollBack() {
+    public RunOutcome rollBack() {
         return rollBackUntil(_ -> false).orElseThrow();
     }
 

@@ -30,7 +30,7 @@ public final class MemoryJournal implements RunJournal {
     }
 
     /** Returns the run state that another controller would read from this journal. */
-    RunState state() throws IOException {
+    public RunState state() throws IOException {
         var events = new ArrayList<>(JournalFile.parseEvents(text.toString()));
         plansByPosition.forEach(events::add);
         return JournalFile.replayEvents(events);

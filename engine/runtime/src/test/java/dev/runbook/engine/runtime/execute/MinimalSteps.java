@@ -5,6 +5,7 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.step.AbstractStepType;
+import dev.runbook.api.step.Default;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
@@ -18,10 +19,18 @@ final class MinimalSteps {
     static final Catalog CATALOG =
             new Catalog(List.of(new Command(), new Commands(), new Confirm(), new Checkpoint(), new Commit()));
 
-    record CommandParameters(List<String> argv, List<String> undo) {
+    record CommandParameters(
+            List<String> argv,
+            List<String> undo,
+            @Default("false") boolean irreversible) {
         Action toAction() {
             return new RunCommandAction(
-                    argv, Optional.empty(), Duration.ofMinutes(5), new CommandSideEffect.ReversibleSideEffect(undo));
+                    argv,
+                    Optional.empty(),
+                    Duration.ofMinutes(5),
+                    irreversible
+                            ? new CommandSideEffect.IrreversibleSideEffect()
+                            : new CommandSideEffect.ReversibleSideEffect(undo));
         }
     }
 

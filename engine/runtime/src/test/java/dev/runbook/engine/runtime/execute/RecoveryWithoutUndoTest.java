@@ -2,7 +2,6 @@ package dev.runbook.engine.runtime.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.local.NamespacedHost;
@@ -39,7 +38,7 @@ class RecoveryWithoutUndoTest {
     void startHosts() throws Exception {
         a = NamespacedHost.start(directory, "a");
         b = NamespacedHost.start(directory, "b");
-        run = new LocalHostsRun(Catalog.installed(), directory, RUNBOOK, a, b);
+        run = new LocalHostsRun(directory, RUNBOOK, a, b);
     }
 
     @AfterEach

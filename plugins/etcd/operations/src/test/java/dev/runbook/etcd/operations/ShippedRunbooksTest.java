@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.Repository;
 import dev.runbook.api.step.StepConditions.StepCategory;
 import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.InventoryHost;

@@ -48,13 +48,13 @@ public record FailureScenario(List<FaultInjection> injections, List<ProcessCrash
         RESUME
     }
 
-    static final FailureScenario FAULT_FREE = new FailureScenario(List.of(), List.of(), List.of());
+    public static final FailureScenario FAULT_FREE = new FailureScenario(List.of(), List.of(), List.of());
 
-    static FailureScenario of(FaultInjection... injections) {
+    public static FailureScenario of(FaultInjection... injections) {
         return new FailureScenario(List.of(injections), List.of(), List.of());
     }
 
-    static FailureScenario of(ProcessCrash... kills) {
+    public static FailureScenario of(ProcessCrash... kills) {
         return new FailureScenario(List.of(), List.of(kills), List.of());
     }
 

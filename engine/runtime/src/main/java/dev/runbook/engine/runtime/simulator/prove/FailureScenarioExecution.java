@@ -58,7 +58,7 @@ public final class FailureScenarioExecution {
     private long epoch;
     private int questionsAsked;
 
-    FailureScenarioExecution(Plan plan, FailureScenario scenario, SimulationContext context) {
+    public FailureScenarioExecution(Plan plan, FailureScenario scenario, SimulationContext context) {
         this.plan = plan;
         this.scenario = scenario;
         this.kills = new ArrayDeque<>(scenario.kills());
@@ -80,7 +80,7 @@ public final class FailureScenarioExecution {
      * Runs the plan and resumes it after failures. Stops when the run finishes, or when it cannot be resumed even
      * though all hosts are reachable.
      */
-    FailureScenarioExecution run() {
+    public FailureScenarioExecution run() {
         var outcome = runWithRestartsUntilFinished(executor -> executor.applyPlan(plan, CALL, List::of));
         boolean repaired = false;
         while (!hasFinished(outcome) && outcomes.size() < MAX_CONTROLLERS) {
@@ -191,7 +191,7 @@ public final class FailureScenarioExecution {
         return nodes.simulation().eventSequence().stream().skip(eventsBeforeRun).toList();
     }
 
-    List<RollbackToCheckpoint> checkpointStops() {
+    public List<RollbackToCheckpoint> checkpointStops() {
         return checkpointStops;
     }
 
@@ -295,11 +295,11 @@ public final class FailureScenarioExecution {
         return state;
     }
 
-    Map<String, SimulatedNodeState> captureState() {
+    public Map<String, SimulatedNodeState> captureState() {
         return nodes.captureState(plan.run().id());
     }
 
-    Map<String, SimulatedNodeState> initialState() {
+    public Map<String, SimulatedNodeState> initialState() {
         return before;
     }
 
@@ -311,16 +311,16 @@ public final class FailureScenarioExecution {
         return scenario;
     }
 
-    SimulatedNodeSet nodes() {
+    public SimulatedNodeSet nodes() {
         return nodes;
     }
 
     /** Returns the outcomes of the simulated runbook processes that did not crash, in order. */
-    List<RunOutcome> outcomes() {
+    public List<RunOutcome> outcomes() {
         return outcomes;
     }
 
-    List<RunEvent> records() {
+    public List<RunEvent> records() {
         return records;
     }
 

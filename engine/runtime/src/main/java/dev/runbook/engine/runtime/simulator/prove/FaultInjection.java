@@ -9,7 +9,7 @@ import dev.runbook.engine.runtime.simulator.SimulatedFault;
  * @param number the zero-based index of the action, in the order in which the host receives its actions
  */
 public record FaultInjection(String host, boolean inRollback, int number, SimulatedFault fault) {
-    static FaultInjection duringExecution(String host, int number, SimulatedFault fault) {
+    public static FaultInjection duringExecution(String host, int number, SimulatedFault fault) {
         return new FaultInjection(host, false, number, fault);
     }
 

@@ -23,12 +23,12 @@ public final class ScenarioGenerator {
      * The minimum number of failure scenarios per plan. Small runbooks are padded with random pairs of faults. A
      * restore exceeds this minimum with single faults alone.
      */
-    static final int MIN_SCENARIOS = 1_200;
+    public static final int MIN_SCENARIOS = 1_200;
 
     private ScenarioGenerator() {}
 
     /** Returns all failure scenarios for a plan, excluding the scenario without faults. */
-    static List<FailureScenario> generate(
+    public static List<FailureScenario> generate(
             Plan plan, FailureScenarioExecution faultFree, SimulationContext context, int minimum) {
         var nodes = faultFree.nodes();
         var single = new ArrayList<FailureScenario>();

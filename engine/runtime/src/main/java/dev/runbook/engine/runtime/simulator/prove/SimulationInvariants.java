@@ -26,11 +26,11 @@ public final class SimulationInvariants {
     private final Map<String, SimulatedNodeState> applied;
 
     /** Creates the invariants for a plan, given the state of every host after a run without faults. */
-    SimulationInvariants(Map<String, SimulatedNodeState> applied) {
+    public SimulationInvariants(Map<String, SimulatedNodeState> applied) {
         this.applied = withoutInodes(applied);
     }
 
-    ScenarioResult check(FailureScenarioExecution run) {
+    public ScenarioResult check(FailureScenarioExecution run) {
         var violations =
                 new ArrayList<>(run.nodes().collectFromModels(model -> model.findUnplannedDowntime(run.plan())));
         run.nodes()

@@ -41,7 +41,7 @@ class BackupPkiTest {
     void signsEveryPartOfOffsiteBackupToDirectoryStore(@TempDir Path directory) throws IOException {
         var key = Files.createFile(directory.resolve("signing.key"));
 
-        var plan = SamplePlans.requirePlan(new SamplePlans(directory, SampleFacts.stacked())
+        var plan = SamplePlans.requirePlan(createPlans(directory, SampleFacts.stacked())
                 .planBundled(
                         "backup-offsite.yml",
                         "to=/srv/backups/prod/",
@@ -60,7 +60,7 @@ class BackupPkiTest {
 
     @Test
     void reportsInvalidStoreLocationOnceForAllHosts(@TempDir Path directory) throws IOException {
-        var result = new SamplePlans(directory, SampleFacts.stacked())
+        var result = createPlans(directory, SampleFacts.stacked())
                 .planBundled(
                         "backup-offsite.yml",
                         "to=relative/prod",
@@ -73,5 +73,11 @@ class BackupPkiTest {
                                 .singleElement()
                                 .satisfies(
                                         problem -> assertThat(problem.summary()).contains("but got relative/prod")));
+    }
+
+    private static SamplePlans createPlans(Path directory, ClusterFacts facts) throws IOException {
+        var plans = new SamplePlans(directory, facts);
+        new BackupCapability().steps().forEach(plans::withStepType);
+        return plans;
     }
 }

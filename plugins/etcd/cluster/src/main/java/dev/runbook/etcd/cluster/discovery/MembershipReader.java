@@ -202,7 +202,7 @@ public record MembershipReader(Node node, HostFacts facts) {
     static final class MissingDatabaseException extends Exception {}
 
     /** Reads the member list from the database of an unreachable member, fetching only a few pages. */
-    static ClusterMembership readMemberList(Node node, String path)
+    public static ClusterMembership readMemberList(Node node, String path)
             throws NodeUnreachableException, MissingDatabaseException {
         var file = new RemoteDatabase(node, path);
         if (!file.isReadable()) {

@@ -15,8 +15,6 @@ import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.Planner;
-import dev.runbook.etcd.cluster.availability.ControlPlaneAvailability;
-import dev.runbook.etcd.cluster.availability.ControlPlaneAvailabilityCheck;
 import dev.runbook.etcd.cluster.containers.StopContainers;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;

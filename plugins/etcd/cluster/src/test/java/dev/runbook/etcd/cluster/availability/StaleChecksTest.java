@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.engine.runtime.execute.ConfirmationPrompter;
 import dev.runbook.engine.runtime.execute.MemoryJournal;
+import dev.runbook.engine.runtime.execute.ProgressMessages;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunObserver;
 import dev.runbook.engine.runtime.execute.RunOutcome;
-import dev.runbook.engine.runtime.execute.StepRunner;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.simulator.InjectedFaultType;
@@ -162,7 +162,7 @@ class StaleChecksTest {
 
             @Override
             public void onWaiting(String host, String observation) {
-                if (observation.equals(StepRunner.RECONNECTING_MESSAGE)) {
+                if (observation.equals(ProgressMessages.RECONNECTING)) {
                     stopMember(stopped);
                 }
             }

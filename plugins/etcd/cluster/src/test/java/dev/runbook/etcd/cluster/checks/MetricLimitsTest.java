@@ -6,9 +6,9 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
-import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
+import dev.runbook.etcd.cluster.testing.SampleCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class MetricLimitsTest {
         Files.writeString(directory.resolve("inventory.yml"), "all: {hosts: {h1: }}\n");
         Files.writeString(
                 directory.resolve("runbook.yml"), "hosts: all\nsteps:\n  - verify:\n      metrics:\n" + limits + "\n");
-        var loaded = new RunbookLoader(Catalog.installed())
+        var loaded = new RunbookLoader(SampleCatalog.create())
                 .load(new RunbookLoadRequest(
                         Path.of("runbook.yml"),
                         List.of(Path.of("inventory.yml")),

@@ -36,24 +36,24 @@ import java.util.function.Supplier;
 
 /** A test cluster of simulated hosts whose files and running services match the given sample facts. */
 public final class MemoryFleet {
-    static final RunEvent.RunInvocation CALL =
+    public static final RunEvent.RunInvocation CALL =
             new RunEvent.RunInvocation("restore.yml", List.of("inventory.yml"), Map.of(), "/artifacts");
     private static final String RUN = SamplePlans.RUN.id();
     private static final Clock CLOCK = Clock.fixed(SampleFacts.NOW, ZoneOffset.UTC);
 
     /** The time that passes before another controller takes over a run. */
-    static final Duration TAKEOVER_DELAY = Duration.ofMinutes(3);
+    public static final Duration TAKEOVER_DELAY = Duration.ofMinutes(3);
 
     /** A context that thousands of test clusters share, so that each snapshot is read only once. */
     private static final SimulationContext CONTEXT = SimulationContext.createForDryRun();
 
     private final SimulatedNodeSet sim;
-    final Simulation simulation;
-    final SimulatedCluster cluster;
-    final SequencedMap<String, SimulatedNode> nodes;
-    final RunCancellationSignal interrupt = new RunCancellationSignal();
+    public final Simulation simulation;
+    public final SimulatedCluster cluster;
+    public final SequencedMap<String, SimulatedNode> nodes;
+    public final RunCancellationSignal interrupt = new RunCancellationSignal();
 
-    MemoryFleet(ClusterFacts facts) {
+    public MemoryFleet(ClusterFacts facts) {
         this(SimulatedNodeSet.of(facts.toFacts(), CONTEXT));
     }
 
@@ -65,32 +65,32 @@ public final class MemoryFleet {
     }
 
     /** Creates a test cluster with the same hosts but a new controller. */
-    MemoryFleet(MemoryFleet before) {
+    public MemoryFleet(MemoryFleet before) {
         this(before.sim);
     }
 
-    SimulatedNode node(String host) {
+    public SimulatedNode node(String host) {
         return sim.node(host);
     }
 
-    Map<String, SimulatedNodeState> view() {
+    public Map<String, SimulatedNodeState> view() {
         return sim.captureState(RUN);
     }
 
-    boolean isLocked() {
+    public boolean isLocked() {
         return sim.isLocked();
     }
 
-    RunOutcome apply(Plan plan, RunJournal journal, RunObserver view) {
+    public RunOutcome apply(Plan plan, RunJournal journal, RunObserver view) {
         return executor(journal, view, 1, RunState.initial()).applyPlan(plan, CALL, List::of);
     }
 
-    RunOutcome apply(Plan plan) {
+    public RunOutcome apply(Plan plan) {
         return apply(plan, _ -> {}, _ -> {});
     }
 
     /** Applies a plan with an operator who answers its confirmation prompts. */
-    RunOutcome apply(Plan plan, ConfirmationPrompter operator) {
+    public RunOutcome apply(Plan plan, ConfirmationPrompter operator) {
         var fleet = new NodeSet(new LinkedHashMap<String, Node>(nodes));
         var claim = new NodeLockRequest(RUN, 1, "me@here", SampleFacts.NOW);
         return new RunExecutor(
@@ -99,18 +99,18 @@ public final class MemoryFleet {
     }
 
     /** Rolls back a run from the given state, acting as a new controller. */
-    RunOutcome rollBack(RunState state, RunJournal journal, long epoch) {
+    public RunOutcome rollBack(RunState state, RunJournal journal, long epoch) {
         return executor(journal, _ -> {}, epoch, state).rollBack(new RunEvent.StopCause.StopRequested("the test"));
     }
 
     /**
      * Resumes a run as a new controller. Simulates the operator's decision for each action whose outcome is unknown.
      */
-    RunOutcome resume(RunState state, RunJournal journal, long epoch) {
+    public RunOutcome resume(RunState state, RunJournal journal, long epoch) {
         return resume(() -> executor(journal, _ -> {}, epoch, state));
     }
 
-    RunOutcome resume(Supplier<RunExecutor> executor) {
+    public RunOutcome resume(Supplier<RunExecutor> executor) {
         var outcome = executor.get().resume(List.of());
         while (outcome instanceof RunOutcome.DecisionRequiredOutcome(var inDoubtActions)) {
             var decisions = inDoubtActions.stream()
@@ -127,7 +127,7 @@ public final class MemoryFleet {
     }
 
     /** Takes over the run, acting as a controller on another machine that has no local journal. */
-    RunOwnershipTransfer.TakeoverResult takeOver(String host) {
+    public RunOwnershipTransfer.TakeoverResult takeOver(String host) {
         var fleet = new NodeSet(new LinkedHashMap<String, Node>(nodes));
         try {
             var sha256 =
@@ -141,7 +141,7 @@ public final class MemoryFleet {
     }
 
     /** Creates an executor for a controller that has already locked the hosts with the given lock request. */
-    RunExecutor executor(RunJournal journal, NodeLockRequest claim, RunState state) {
+    public RunExecutor executor(RunJournal journal, NodeLockRequest claim, RunState state) {
         return new RunExecutor(
                 new NodeSet(new LinkedHashMap<String, Node>(nodes)),
                 journal,
@@ -161,7 +161,7 @@ public final class MemoryFleet {
                 fleet, journal, view, CLOCK, interrupt, claim, state, _ -> false, ConfirmationPrompter.AUTO_APPROVE);
     }
 
-    static int actionsBeforeCommit(ClusterFacts facts, Plan plan, String host) {
+    public static int actionsBeforeCommit(ClusterFacts facts, Plan plan, String host) {
         var fleet = new MemoryFleet(facts);
         var started = new AtomicInteger();
         fleet.apply(plan, _ -> {}, event -> {

@@ -2,6 +2,7 @@ package dev.runbook.etcd.cluster.testing;
 
 import dev.runbook.Repository;
 import dev.runbook.api.facts.Facts;
+import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SensitiveString;
@@ -20,7 +21,6 @@ import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
-import dev.runbook.etcd.cluster.facts.NewControlPlaneFacts;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotFacts;
@@ -41,6 +41,7 @@ import java.util.function.UnaryOperator;
 public final class SamplePlans {
     public static final RunIdentity RUN =
             new RunIdentity("20260102-030405-abcd", "token-of-this-run", SampleFacts.NOW, Path.of("/artifacts"));
+    private static final Catalog CATALOG = SampleCatalog.create();
     private static final Path BUNDLED_RUNBOOKS = Repository.ROOT.resolve("runbooks");
 
     private final Path directory;
@@ -49,8 +50,8 @@ public final class SamplePlans {
     private UnaryOperator<SnapshotFacts> edit;
     private Optional<SnapshotReader.SpaceUsageSummary> spaceUsage = Optional.empty();
     private RemoteFileResolver remote = RemoteFileResolver.NO_FETCH;
-    private NewControlPlaneFacts site = NewControlPlaneFacts.NONE;
-    private final List<StepType<?>> types = new ArrayList<>(Catalog.installed().types());
+    private Facts allFacts;
+    private final List<StepType<?>> types = new ArrayList<>(CATALOG.types());
 
     /** Creates a builder of sample plans that stores its files in the given directory. */
     public SamplePlans(Path directory, ClusterFacts facts) throws IOException {
@@ -61,6 +62,7 @@ public final class SamplePlans {
     public SamplePlans(Path directory, ClusterFacts facts, String snapshotName) throws IOException {
         this.directory = directory;
         this.facts = facts;
+        this.allFacts = facts.toFacts();
         this.snapshot = SampleSnapshots.writeTo(snapshotName, directory);
         var urls = facts.members().stream()
                 .flatMap(member -> member.peerUrls().stream())
@@ -76,9 +78,9 @@ public final class SamplePlans {
     }
 
     /** Sets the backups and new hosts to plan with. */
-    public SamplePlans withBackup(RemoteFileResolver backups, NewControlPlaneFacts newHosts) {
+    public SamplePlans withBackup(RemoteFileResolver backups, PluginFacts newHosts) {
         remote = backups;
-        site = newHosts;
+        allFacts = allFacts.with(newHosts);
         return this;
     }
 
@@ -162,13 +164,13 @@ public final class SamplePlans {
     }
 
     public Planner.PlanningResult plan(Path runbook, String... values) throws IOException {
-        return plan(loadRunbook(runbook, values), facts.toFacts().with(site), new LocalFileReader(remote));
+        return plan(loadRunbook(runbook, values), allFacts, new LocalFileReader(remote));
     }
 
     private Planner.PlanningResult plan(
             RunbookLoadResult.LoadedRunbook loaded, Facts known, ControllerFileAccess files) {
         files.getOrCreateReader(SnapshotReader.class, EditedSnapshots::new);
-        return Planner.plan(Catalog.installed(), loaded, known, RUN, files, List.of());
+        return Planner.plan(CATALOG, loaded, known, RUN, files, List.of());
     }
 
     /** Returns whether a shipped runbook can skip the given space-separated hosts. */

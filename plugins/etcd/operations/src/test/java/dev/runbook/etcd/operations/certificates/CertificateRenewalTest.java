@@ -26,7 +26,6 @@ import dev.runbook.etcd.cluster.planning.FollowUpTasks;
 import dev.runbook.etcd.cluster.probes.KubeletHeartbeatProbe;
 import dev.runbook.etcd.cluster.testing.MemoryFleet;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
-import dev.runbook.etcd.operations.certificates.CertificateRenewalRequest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;

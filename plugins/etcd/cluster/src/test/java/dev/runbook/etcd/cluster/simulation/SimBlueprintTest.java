@@ -1,79 +1,34 @@
-package dev.runbook.etcd.operations.restore;
+package dev.runbook.etcd.cluster.simulation;
 
+import static dev.runbook.etcd.cluster.testing.SampleClusters.externalEtcdCluster;
+import static dev.runbook.etcd.cluster.testing.SampleClusters.gatherFacts;
+import static dev.runbook.etcd.cluster.testing.SampleClusters.stackedCluster;
+import static dev.runbook.etcd.cluster.testing.SampleClusters.stackedFacts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.action.FileAction;
-import dev.runbook.api.facts.PathFacts;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
 import dev.runbook.engine.transport.ActionBatch;
-import dev.runbook.engine.transport.Node;
-import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.backup.actions.StreamSnapshot;
-import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.HostFactsFingerprint;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
-import dev.runbook.etcd.cluster.facts.gather.ClusterFactCollector;
 import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
-import dev.runbook.etcd.cluster.simulation.SimulatedCluster;
-import dev.runbook.etcd.cluster.simulation.SimulatedClusterSpec;
-import dev.runbook.etcd.cluster.simulation.SimulatedHostSpec;
-import dev.runbook.etcd.cluster.testing.SamplePlans;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Verifies that simulated clusters yield facts like those of real clusters, from which plans can be built. */
+/** Verifies that simulated clusters yield facts like those of real clusters. */
 class SimBlueprintTest {
-    private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
-
     @TempDir
     private Path directory;
-
-    private static SimulatedNodeSet stackedCluster() {
-        var hosts = IntStream.rangeClosed(1, 3)
-                .mapToObj(number -> new SimulatedHostSpec("cp" + number, "10.0.0." + number, true, true))
-                .toList();
-        return new SimulatedClusterSpec(hosts, SimulatedClusterSpec.DEFAULT_VERSION).build(NOW);
-    }
-
-    private static SimulatedNodeSet externalEtcdCluster() {
-        return new SimulatedClusterSpec(
-                        List.of(
-                                new SimulatedHostSpec("etcd1", "10.0.0.1", true, false),
-                                new SimulatedHostSpec("etcd2", "10.0.0.2", true, false),
-                                new SimulatedHostSpec("etcd3", "10.0.0.3", true, false),
-                                new SimulatedHostSpec("cp8", "10.0.0.8", false, true)),
-                        SimulatedClusterSpec.DEFAULT_VERSION)
-                .build(NOW);
-    }
-
-    private static ClusterFacts gatherFacts(SimulatedNodeSet sim, Map<String, List<String>> groups) {
-        var fleet = new NodeSet(new LinkedHashMap<String, Node>(sim.nodes()));
-        var result = ClusterFactCollector.collectFacts(
-                fleet, groups, sim.simulation().virtualClock());
-        assertThat(result.unreachable()).isEmpty();
-        return result.facts();
-    }
-
-    private static ClusterFacts stackedFacts() {
-        var hosts = List.of("cp1", "cp2", "cp3");
-        return gatherFacts(stackedCluster(), Map.of("etcd", hosts, "kube_control_plane", hosts));
-    }
 
     @Test
     void gathersFactsOfStackedCluster() {
@@ -95,18 +50,6 @@ class SimBlueprintTest {
         });
     }
 
-    @Test
-    void plansShippedRestoreRunbooksOnSimulatedClusters() throws IOException {
-        var plans = new SamplePlans(directory, stackedFacts());
-        var stacked = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()));
-        assertThat(stacked.steps()).hasSize(15);
-        var groups = Map.of("etcd", List.of("etcd1", "etcd2", "etcd3"), "kube_control_plane", List.of("cp8"));
-        var external = new SamplePlans(
-                Files.createDirectory(directory.resolve("external")), gatherFacts(externalEtcdCluster(), groups));
-        var plan = SamplePlans.requirePlan(external.planBundled("restore.yml", external.snapshotInput()));
-        assertThat(plan.warnings()).isEmpty();
-    }
-
     /** Gathering facts from nodes that were built from recorded facts must reproduce those facts. */
     @Test
     void gathersSameFactsThatWereUsedToBuildSimulatedNodes() {
@@ -126,36 +69,6 @@ class SimBlueprintTest {
                 assertThat(again.of(name).containers()).hasSameSizeAs(host.containers());
             });
         }
-    }
-
-    /**
-     * If the etcd data directory is a symbolic link to a dedicated disk, both the new and the old data must stay on
-     * that disk, and the link must be preserved.
-     */
-    @Test
-    void replacesSymlinkedDataDirectoryAtLinkTarget() throws IOException {
-        var live = "/var/lib/etcd";
-        var link = new PathFacts(live, "/data/etcd", Optional.empty());
-        var linked = FactEdits.editAllHosts(
-                stackedFacts(), host -> FactEdits.copy(host, Map.of("paths", Optional.of(List.of(link)))));
-        var facts = gatherFacts(
-                SimulatedNodeSet.of(linked.toFacts(), SimulationContext.createForDryRun()), linked.groups());
-        assertThat(facts.of("cp1").member().orElseThrow().data().path()).isEqualTo("/data/etcd");
-
-        var plans = new SamplePlans(directory, facts);
-        var moved = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput())).steps().stream()
-                .flatMap(step -> step.actionsOn("cp1").stream())
-                .filter(FileAction.MovePath.class::isInstance)
-                .map(FileAction.MovePath.class::cast)
-                .toList();
-        assertThat(moved)
-                .extracting(FileAction.MovePath::from)
-                .contains("/data/etcd")
-                .doesNotContain(live);
-        assertThat(moved)
-                .extracting(FileAction.MovePath::to)
-                .contains("/data/etcd")
-                .doesNotContain(live);
     }
 
     @Test

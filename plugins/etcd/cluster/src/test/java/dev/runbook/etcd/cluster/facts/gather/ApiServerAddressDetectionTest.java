@@ -1,23 +1,12 @@
-package dev.runbook.etcd.operations.restore;
+package dev.runbook.etcd.cluster.facts.gather;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.facts.SystemdUnitFacts;
-import dev.runbook.api.model.Problem;
-import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
-import dev.runbook.etcd.cluster.facts.FactEdits;
-import dev.runbook.etcd.cluster.facts.SampleFacts;
-import dev.runbook.etcd.cluster.facts.gather.FakeHost;
-import dev.runbook.etcd.cluster.testing.SamplePlans;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,9 +26,6 @@ class ApiServerAddressDetectionTest {
                  |-- 192.0.2.255
                     /32 link BROADCAST
             """, "/proc/net/if_inet6", "20010db8000000000000000000000011 02 40 00 80     eth0\n");
-
-    @TempDir
-    private Path directory;
 
     private static ApiServerFacts collectApiServerFacts(String unit, String show, Map<String, String> extraFiles) {
         var files = new HashMap<>(ADDRESSES);
@@ -90,34 +76,5 @@ class ApiServerAddressDetectionTest {
 
         assertThat(server.hasAddress("192.0.2.11")).isTrue();
         assertThat(server.hasAddress("192.0.2.12")).isFalse();
-    }
-
-    /** Models K3s with an external etcd. Planning succeeds once the unit named in the hint is stopped. */
-    @Test
-    void suggestsStoppingApiServerUnitThatRunbookWouldLeaveRunning() throws IOException {
-        var running = planWithK3sState("active");
-        assertThat(running).isInstanceOfSatisfying(Planner.PlanningResult.RejectedPlan.class, refused -> {
-            assertThat(refused.problems()).extracting(Problem::code).containsOnly("api-server-not-stopped");
-            assertThat(refused.problems().getFirst().next()).contains("systemctl stop k3s.service");
-        });
-        assertThat(planWithK3sState("inactive")).isInstanceOf(Planner.PlanningResult.SuccessfulPlan.class);
-    }
-
-    private Planner.PlanningResult planWithK3sState(String state) throws IOException {
-        var k3s = new SystemdUnitFacts("k3s.service", Map.of("LoadState", "loaded", "ActiveState", state), false);
-        var facts = SampleFacts.external();
-        for (var host : List.of("cp8", "cp9")) {
-            facts = FactEdits.editHost(
-                    facts,
-                    host,
-                    found -> FactEdits.copy(
-                            found,
-                            Map.of(
-                                    "manifests", Optional.empty(),
-                                    "containers", List.of(),
-                                    "units", Map.of(k3s.unit(), k3s))));
-        }
-        var plans = new SamplePlans(directory, facts);
-        return plans.planBundled("restore.yml", plans.snapshotInput());
     }
 }

@@ -1,0 +1,83 @@
+package dev.runbook.engine.jinja;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.runbook.api.model.EvaluationGuard;
+import dev.runbook.engine.formats.yaml.YamlDocument;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a template that needs too much time or memory fails at its line. */
+@Tag("slow")
+class TemplateLimitsTest {
+    private static final Duration SHORT = Duration.ofMillis(300);
+    private static final Duration NEVER = Duration.ofHours(1);
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
+        characters ; {% for i in range(1000) %}{{ 'x' * 16000000 }}{% endfor %}
+        characters ; {{ ['x' * 16000000] * 1000 }}
+        characters ; {{ ('x' * 100000) | replace('x', 'y' * 100000) }}
+        characters ; {{ ('x\\n' * 100000) | indent(1000000) }}
+        characters ; {{ ('x' * 100000) | regex_replace('x', 'y' * 100000) }}
+        memory     ; {% set all = [] %}{% for i in range(99999) %}{{ all.append(''.ljust(9000000)) }}{% endfor %}
+        """)
+    void rejectsTemplateThatGrows(String reason, String template) {
+        var text = "first line\n" + template;
+
+        assertRejected(NEVER, text, JinjaException.Kind.LIMIT, "t.j2:2:", reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{% set r = range(99999) %}{% for i in r %}{% for j in r %}{% endfor %}{% endfor %}",
+                "{% macro f(n) %}{% if n %}{% set _ = f(n - 1) ~ f(n - 1) ~ f(n - 1) ~ f(n - 1) %}{% endif %}"
+                        + "{% endmacro %}{{ f(14) }}",
+                "{{ range(99999) | unique }}",
+                "{{ ('a' * 60) is match('(.*a){20}b') }}",
+                "{{ ('a' * 60) | regex_search('(.*a){20}b') }}",
+                "{{ ('a' * 60) | regex_replace('(.*a){20}b', '') }}"
+            })
+    void rejectsTemplateThatDoesNotEnd(String template) {
+        var text = "first line\n" + template;
+
+        assertRejected(SHORT, text, JinjaException.Kind.LIMIT, "t.j2:2:", "CPU time");
+    }
+
+    @Test
+    void rejectsConditionWithTooManyBranches() {
+        var text = "first line\n{% if 1 %}" + "{% elif 0 %}".repeat(501) + "{% endif %}";
+
+        assertRejected(NEVER, text, JinjaException.Kind.UNSUPPORTED, "t.j2:2:", "branches");
+    }
+
+    @Test
+    void acceptsTemplateWhoseLargeValuesAreTemporary() {
+        assertThat(render("{% for i in range(70) %}{{ ''.ljust(9000000) == '' }}{% endfor %}"))
+                .isEqualTo("False".repeat(70));
+    }
+
+    private static void assertRejected(
+            Duration cpuLimit, String text, JinjaException.Kind kind, String position, String reason) {
+        assertThatThrownBy(() ->
+                        ScopedValue.where(EvaluationGuard.CPU_LIMIT, cpuLimit).call(() -> render(text)))
+                .isInstanceOfSatisfying(JinjaException.class, error -> {
+                    assertThat(error.reason()).contains(reason);
+                    assertThat(error.kind()).isEqualTo(kind);
+                    assertThat(error.position().orElseThrow().toString()).contains(position);
+                });
+    }
+
+    private static String render(String text) {
+        return JinjaTemplate.parseFile(YamlDocument.createStringScalar("t.j2", text))
+                .render(JinjaValue.Undefined::of)
+                .findPlainText()
+                .orElseThrow();
+    }
+}
