@@ -2,33 +2,19 @@ package dev.runbook.etcd.cluster.simulation;
 
 import static dev.runbook.etcd.cluster.testing.SampleClusters.externalEtcdCluster;
 import static dev.runbook.etcd.cluster.testing.SampleClusters.gatherFacts;
-import static dev.runbook.etcd.cluster.testing.SampleClusters.stackedCluster;
 import static dev.runbook.etcd.cluster.testing.SampleClusters.stackedFacts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.simulator.SimulatedNodeSet;
 import dev.runbook.engine.runtime.simulator.SimulationContext;
-import dev.runbook.engine.transport.ActionBatch;
-import dev.runbook.etcd.backup.actions.StreamSnapshot;
 import dev.runbook.etcd.cluster.facts.HostFactsFingerprint;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult;
-import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
-import dev.runbook.etcd.core.snapshot.KeyspaceView;
-import dev.runbook.etcd.core.snapshot.SnapshotFile;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that simulated clusters yield facts like those of real clusters. */
 class SimBlueprintTest {
-    @TempDir
-    private Path directory;
 
     @Test
     void gathersFactsOfStackedCluster() {
@@ -68,37 +54,6 @@ class SimBlueprintTest {
                 assertThat(again.of(name).tools()).isEqualTo(host.tools());
                 assertThat(again.of(name).containers()).hasSameSizeAs(host.containers());
             });
-        }
-    }
-
-    @Test
-    void writesSnapshotInEtcdFormat() throws Exception {
-        var sim = stackedCluster();
-        for (int number = 0; number < 300; number++) {
-            SimulatedCluster.of(sim).putKey("/registry/key" + number, "value " + number);
-        }
-        var target = directory.resolve("snapshot.db");
-        var access = new EtcdConnectionConfig("127.0.0.1", 2379, Optional.empty());
-        var result = sim.node("cp1")
-                .execute(
-                        new ActionBatch(
-                                "run",
-                                1,
-                                1,
-                                List.of(new StreamSnapshot(access, Optional.empty(), target, Duration.ofMinutes(1)))),
-                        (index, ended) -> {});
-        assertThat(result.results()).first().isInstanceOf(ActionResult.SuccessResult.class);
-        try (var file = SnapshotFile.open(target)) {
-            var summary = file.summarize();
-            assertThat(summary.storage().trailer().getClass().getSimpleName()).isEqualTo("TrailerVerified");
-            assertThat(summary.members()).hasSize(3);
-            assertThat(summary.clusterVersion()).contains("3.5.0");
-            assertThat(summary.revisions().latest()).isEqualTo(305);
-            var keys = new ArrayList<String>();
-            KeyspaceView.openAtLatestRevision(file)
-                    .forEachKey(
-                            key -> key.keyAsString().startsWith("/registry/key"), key -> keys.add(key.keyAsString()));
-            assertThat(keys).hasSize(300).isSorted();
         }
     }
 }

@@ -25,8 +25,6 @@ import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
 import dev.runbook.etcd.core.metrics.EtcdMetric;
 import dev.runbook.etcd.core.objects.DatabaseSpaceUsage;
-import dev.runbook.etcd.operations.maintenance.CompactHistory;
-import dev.runbook.etcd.operations.maintenance.DefragmentMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -17,7 +17,6 @@ import dev.runbook.etcd.cluster.model.EtcdConnectionConfig;
 import dev.runbook.etcd.cluster.model.EtcdTool;
 import dev.runbook.etcd.cluster.simulation.files.MemberJoinScenario;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
-import dev.runbook.etcd.operations.members.MemberListContract;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -18,7 +18,6 @@ import dev.runbook.etcd.cluster.probes.BestEffortConsistencyProbe;
 import dev.runbook.etcd.cluster.probes.MemberConsistencyProbe;
 import dev.runbook.etcd.cluster.probes.MemberStateProbe;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
-import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

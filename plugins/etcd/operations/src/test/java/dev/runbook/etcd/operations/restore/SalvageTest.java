@@ -14,8 +14,6 @@ import dev.runbook.etcd.cluster.testing.SamplePlans;
 import dev.runbook.etcd.cluster.wal.VerifyLogUnchangedAction;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.SampledWrite;
-import dev.runbook.etcd.operations.restore.SaveTemporaryMemberData;
-import dev.runbook.etcd.operations.restore.TemporaryClusterAction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

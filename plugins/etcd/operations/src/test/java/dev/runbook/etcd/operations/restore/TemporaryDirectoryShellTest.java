@@ -7,7 +7,7 @@ import dev.runbook.engine.transport.local.LocalShellTestBase;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-public class TemporaryDirectoryShellTest extends LocalShellTestBase {
+class TemporaryDirectoryShellTest extends LocalShellTestBase {
     /** A run may delete a temporary directory only if the same run created it. */
     @Test
     protected void deletesOnlyTemporaryDirectoryCreatedBySameRun() throws Exception {

@@ -14,7 +14,6 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberUnreachableReason;
 import dev.runbook.etcd.cluster.facts.SampleFacts;
 import dev.runbook.etcd.cluster.testing.SamplePlans;
-import dev.runbook.etcd.operations.restore.RestoreSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,8 @@
-package dev.runbook.etcd.cluster.simulation;
+package dev.runbook.etcd.operations.restore;
 
 import dev.runbook.engine.transport.Node;
-import dev.runbook.etcd.operations.restore.TemporaryDirectoryShellTest;
+import dev.runbook.etcd.cluster.simulation.SimulatedClusterSpec;
+import dev.runbook.etcd.cluster.simulation.SimulatedHostSpec;
 import java.time.Instant;
 import java.util.List;
 
