@@ -26,12 +26,12 @@ import java.util.List;
  * @param awaitsHealth whether a health check follows the last interruption
  * @param after the state of the service after the last action
  */
-public record ServiceDisruptionTracker(
+record ServiceDisruptionTracker(
         boolean interrupts, boolean leavesRestartToKubelet, boolean awaitsHealth, ServiceState after) {
     private static final String KUBELET = "kubelet.service";
 
     /** Returns whether the actions restart the service, which means that they interrupt it and leave it running. */
-    public boolean restartsService() {
+    boolean restartsService() {
         return interrupts && after.mayBeServing();
     }
 

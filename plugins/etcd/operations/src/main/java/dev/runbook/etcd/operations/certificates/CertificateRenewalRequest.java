@@ -14,9 +14,9 @@ import java.util.List;
  * @param keys the CA private keys on the controller, which are used in addition to the keys on the hosts
  * @param sans DNS names and IP addresses to add to the API servers' certificates
  */
-public record CertificateRenewalRequest(Duration validity, Duration renewalWindow, List<Path> keys, List<String> sans)
+record CertificateRenewalRequest(Duration validity, Duration renewalWindow, List<Path> keys, List<String> sans)
         implements FactRequest.PluginRequest {
-    public CertificateRenewalRequest {
+    CertificateRenewalRequest {
         keys = List.copyOf(keys);
         sans = sans.stream().distinct().toList();
     }

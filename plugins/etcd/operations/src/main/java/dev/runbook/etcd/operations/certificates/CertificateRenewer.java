@@ -26,7 +26,7 @@ import java.util.Optional;
  * Renews certificates by signing them locally. The CA key needs to exist on only one host or in a local file, and no
  * key is ever written to disk. A key that shares a file with its certificate is read into memory when that file is edited.
  */
-public final class CertificateRenewer {
+final class CertificateRenewer {
     private final CertificateRenewalRequest settings;
     private final CertificateRenewalPolicy policy;
     private final ControllerFileAccess localFiles;
@@ -36,7 +36,7 @@ public final class CertificateRenewer {
 
     private record SigningRequest(X509Certificate old, List<String> addedSans) {}
 
-    public CertificateRenewer(CertificateRenewalRequest settings, ControllerFileAccess localFiles, Instant now) {
+    CertificateRenewer(CertificateRenewalRequest settings, ControllerFileAccess localFiles, Instant now) {
         this.settings = settings;
         this.policy = new CertificateRenewalPolicy(settings);
         this.localFiles = localFiles;
@@ -51,7 +51,7 @@ public final class CertificateRenewer {
      *     due, so a temporary key signs all certificates.
      * @throws IOException if a key cannot be read or signing fails
      */
-    public ClusterFacts renewAndAddToFacts(ClusterFacts gathered, NodeSet fleet, boolean simulated) throws IOException {
+    ClusterFacts renewAndAddToFacts(ClusterFacts gathered, NodeSet fleet, boolean simulated) throws IOException {
         var facts = CertificateFileCollector.addCertificatesToFacts(gathered, fleet);
         var all = new ArrayList<CertificateFile>();
         try {

@@ -29,7 +29,7 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
  *
  * <p>Methods throw {@link IllegalArgumentException} with a one-line message that never quotes a key.
  */
-public final class RotatableConfiguration {
+final class RotatableConfiguration {
     private static final List<String> KEY_PROVIDERS = List.of("aescbc", "aesgcm", "secretbox");
 
     /** The only key size that all three providers accept. */
@@ -46,7 +46,7 @@ public final class RotatableConfiguration {
     }
 
     /** Parses the file that is passed to {@code --encryption-provider-config}, and checks that it can be rotated. */
-    public static RotatableConfiguration parse(String text) {
+    static RotatableConfiguration parse(String text) {
         var configuration =
                 new RotatableConfiguration(readTree(text), text.stripLeading().startsWith("{\""));
         configuration.validate();
@@ -91,7 +91,7 @@ public final class RotatableConfiguration {
     }
 
     /** Returns the resources of the entries that a rotation changes, as written in the file. */
-    public List<String> listRotatedResources() {
+    List<String> listRotatedResources() {
         return listRotatedEntries().stream()
                 .flatMap(entry -> listResources(entry).stream())
                 .distinct()
@@ -99,7 +99,7 @@ public final class RotatableConfiguration {
     }
 
     /** Returns the resources of the entries that have no keys in the file. */
-    public List<String> listOtherResources() {
+    List<String> listOtherResources() {
         return tree.path("resources")
                 .valueStream()
                 .filter(entry -> !isRotated(entry))
@@ -108,7 +108,7 @@ public final class RotatableConfiguration {
     }
 
     /** Returns the distinct names of all keys. */
-    public List<String> listKeyNames() {
+    List<String> listKeyNames() {
         return listRotatedEntries().stream()
                 .flatMap(RotatableConfiguration::streamKeyLists)
                 .flatMap(JsonNode::valueStream)
@@ -123,7 +123,7 @@ public final class RotatableConfiguration {
      * @param group the API group, which is empty for the core group
      * @param resource the plural name, such as {@code secrets}
      */
-    public boolean encrypts(String group, String resource) {
+    boolean encrypts(String group, String resource) {
         var patterns = List.of(group.isEmpty() ? resource : resource + "." + group, "*." + group, "*.*");
         return tree.path("resources")
                 .valueStream()
@@ -134,31 +134,31 @@ public final class RotatableConfiguration {
     }
 
     /** Returns whether any resource of an API group may be encrypted with a key from this file. */
-    public boolean mayEncryptGroup(String group) {
+    boolean mayEncryptGroup(String group) {
         return listRotatedResources().stream()
                 .map(pattern -> pattern.contains(".") ? pattern.substring(pattern.indexOf('.') + 1) : "")
                 .anyMatch(listed -> listed.equals(group) || listed.equals("*"));
     }
 
     /** Returns whether two files have the same content, apart from comments and formatting. */
-    public boolean hasSameContent(RotatableConfiguration other) {
+    boolean hasSameContent(RotatableConfiguration other) {
         return tree.equals(other.tree);
     }
 
     /** Returns whether every rotated entry can decrypt with the named key. */
-    public boolean hasKey(String name) {
+    boolean hasKey(String name) {
         return listRotatedEntries().stream()
                 .allMatch(entry -> findKey(entry, name).isPresent());
     }
 
     /** Returns whether every rotated entry encrypts with the named key. */
-    public boolean encryptsWith(String name) {
+    boolean encryptsWith(String name) {
         return listRotatedEntries().stream()
                 .allMatch(entry -> getName(getWriteKeys(entry).path(0)).equals(name));
     }
 
     /** Returns a copy with a new random key that only decrypts. Each type of provider gets its own secret. */
-    public RotatableConfiguration withNewKey(String name) {
+    RotatableConfiguration withNewKey(String name) {
         if (listKeyNames().contains(name)) {
             throw new IllegalArgumentException("the file already has a key named " + name);
         }
@@ -170,13 +170,13 @@ public final class RotatableConfiguration {
     }
 
     /** Returns a copy without the named key in the providers that encrypt. This undoes {@link #withNewKey}. */
-    public RotatableConfiguration withoutKey(String name) {
+    RotatableConfiguration withoutKey(String name) {
         return editEntries(
                 entry -> getWriteKeys(entry).removeIf(key -> getName(key).equals(name)));
     }
 
     /** Returns a copy that encrypts with the named key, and still decrypts with all keys. */
-    public RotatableConfiguration withWriteKey(String name) {
+    RotatableConfiguration withWriteKey(String name) {
         return editEntries(entry -> {
             var key = findKey(entry, name)
                     .orElseThrow(() -> new IllegalArgumentException("the file has no key named " + name));
@@ -185,7 +185,7 @@ public final class RotatableConfiguration {
     }
 
     /** Returns a copy whose only key is the named key. The providers {@code identity} and {@code kms} remain. */
-    public RotatableConfiguration withOnlyKey(String name) {
+    RotatableConfiguration withOnlyKey(String name) {
         if (!encryptsWith(name)) {
             throw new IllegalArgumentException("the file does not encrypt with the key " + name);
         }
@@ -202,7 +202,7 @@ public final class RotatableConfiguration {
     }
 
     /** Returns the content of the file, including the keys. Comments are not preserved. */
-    public String revealText() {
+    String revealText() {
         return json ? tree.toString() + "\n" : YAMLMapper.shared().writeValueAsString(tree);
     }
 

@@ -23,9 +23,9 @@ import tools.jackson.databind.node.ObjectNode;
  * Finds the objects in a snapshot that refer to the control-plane hosts, and computes how the objects must change when
  * the cluster is restored on new hosts.
  */
-public final class ControlPlaneObjectRewriter {
+final class ControlPlaneObjectRewriter {
     /** The key of the ConfigMap from which joining nodes read the API endpoint. */
-    public static final String CLUSTER_INFO = "/registry/configmaps/kube-public/cluster-info";
+    static final String CLUSTER_INFO = "/registry/configmaps/kube-public/cluster-info";
 
     private static final String KUBEADM = "/registry/configmaps/kube-system/kubeadm-config";
     private static final List<String> CONFIG_MAPS_WITH_ENDPOINT =
@@ -46,7 +46,7 @@ public final class ControlPlaneObjectRewriter {
     private final SortedMap<ManualUpdateReason, List<String>> needsReview = new TreeMap<>();
 
     /** The reason why a Kubernetes object is not updated automatically and must be reviewed by the user. */
-    public enum ManualUpdateReason {
+    enum ManualUpdateReason {
         OLD_ADDRESS,
         UNREADABLE,
         LOAD_BALANCER,
@@ -55,13 +55,13 @@ public final class ControlPlaneObjectRewriter {
     }
 
     /** A summary of a Kubernetes Node. The container runtime, such as {@code containerd://1.7.24}, may be empty. */
-    public record NodeSummary(String name, boolean controlPlane, String runtime) {}
+    record NodeSummary(String name, boolean controlPlane, String runtime) {}
 
     /**
      * Returns whether a stored Node has kubeadm's control-plane taint. A Node that cannot be decoded is treated as
      * tainted.
      */
-    public static boolean hasControlPlaneTaint(byte[] node) {
+    static boolean hasControlPlaneTaint(byte[] node) {
         return UnstructuredObject.tryDecodeFields(node)
                 .map(fields -> fields.at("/spec/taints")
                         .valueStream()
@@ -73,7 +73,7 @@ public final class ControlPlaneObjectRewriter {
      * The etcd keys that must be rewritten, deleted, or reviewed by the user. New values are encoded as JSON, which API
      * servers can read from etcd as well as protobuf.
      */
-    public record KeyChanges(
+    record KeyChanges(
             SortedMap<String, String> written,
             List<String> removed,
             SortedMap<ManualUpdateReason, List<String>> needsReview) {}
@@ -83,11 +83,11 @@ public final class ControlPlaneObjectRewriter {
     }
 
     /** Returns the server's host and port from a kubeconfig, or from an object that embeds a kubeconfig. */
-    public static Optional<String> findServerAddress(String kubeconfig) {
+    static Optional<String> findServerAddress(String kubeconfig) {
         return SERVER.matcher(kubeconfig).results().map(found -> found.group(1)).findFirst();
     }
 
-    public static List<NodeSummary> listNodes(KeyspaceView store) throws InvalidSnapshotException {
+    static List<NodeSummary> listNodes(KeyspaceView store) throws InvalidSnapshotException {
         var nodes = new ArrayList<NodeSummary>();
         store.forEachKey(key -> key.keyAsString().startsWith("/registry/minions/"), key -> {
             var node = UnstructuredObject.tryDecodeFields(key.valueBytes())
@@ -107,8 +107,7 @@ public final class ControlPlaneObjectRewriter {
      * @param addresses the addresses that the cluster no longer uses
      * @param endpoint the new host and port of the Kubernetes API
      */
-    public static KeyChanges computeChanges(
-            KeyspaceView store, Set<String> names, Set<String> addresses, String endpoint)
+    static KeyChanges computeChanges(KeyspaceView store, Set<String> names, Set<String> addresses, String endpoint)
             throws InvalidSnapshotException {
         return new ControlPlaneObjectRewriter(store).scanKeys(names, addresses, endpoint);
     }

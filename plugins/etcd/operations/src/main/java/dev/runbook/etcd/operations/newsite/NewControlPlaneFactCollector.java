@@ -53,7 +53,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
 /** Determines the files and settings for new control-plane hosts from a backup or a running control-plane host. */
-public final class NewControlPlaneFactCollector {
+final class NewControlPlaneFactCollector {
     /** The maximum number of names listed in a message. Further names are only counted. */
     private static final int MAX_LISTED_NAMES = 30;
 
@@ -69,7 +69,7 @@ public final class NewControlPlaneFactCollector {
     private final List<Problem> problems = new ArrayList<>();
     private final SequencedMap<String, NewHostFactCollector> hosts = new LinkedHashMap<>();
 
-    public NewControlPlaneFactCollector(
+    NewControlPlaneFactCollector(
             NodeSet fleet, ClusterFacts facts, CachingSnapshotReader snapshots, RemoteFileResolver remote) {
         this.fleet = fleet;
         this.facts = facts;
@@ -80,7 +80,7 @@ public final class NewControlPlaneFactCollector {
     /**
      * Gathers the facts about the new hosts, using the first host's backup and API endpoint for all. Call only once.
      */
-    public NewControlPlaneFacts collectFactsForNewHosts(SequencedMap<String, NewHostConfigRequest> requested) {
+    NewControlPlaneFacts collectFactsForNewHosts(SequencedMap<String, NewHostConfigRequest> requested) {
         try {
             for (var each : requested.entrySet()) {
                 var host = facts.hosts().get(each.getKey());

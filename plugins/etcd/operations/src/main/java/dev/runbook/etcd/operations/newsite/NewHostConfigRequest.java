@@ -12,6 +12,6 @@ import java.util.Optional;
  * @param endpoint the host and port at which clients reach the API of the restored cluster
  * @param replaces the host that the new host replaces
  */
-public record NewHostConfigRequest(
+record NewHostConfigRequest(
         Optional<Path> backup, Optional<String> address, Optional<String> endpoint, Optional<String> replaces)
         implements FactRequest.PluginRequest {}

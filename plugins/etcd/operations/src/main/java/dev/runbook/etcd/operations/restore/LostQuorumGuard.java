@@ -15,12 +15,11 @@ import java.util.stream.Stream;
  * Protects the writes that a cluster acknowledges if it regains quorum during a recovery. A snapshot that was made from
  * the members' logs has every write only for as long as those logs stay unchanged.
  */
-public final class LostQuorumGuard {
+final class LostQuorumGuard {
     private LostQuorumGuard() {}
 
     /** Returns the check for a stopped member, if the plan relies on a snapshot that is not older than any member. */
-    public static Optional<VerifyLogUnchangedAction> createCheck(
-            ClusterFacts cluster, String host, long snapshotRevision) {
+    static Optional<VerifyLogUnchangedAction> createCheck(ClusterFacts cluster, String host, long snapshotRevision) {
         var snapshot = DataFingerprint.ofRevision("", snapshotRevision);
         return hasLeader(cluster)
                         || streamOwnData(cluster)
@@ -33,7 +32,7 @@ public final class LostQuorumGuard {
     }
 
     /** Returns an error if the cluster regained quorum between the plan that made a snapshot and its restore. */
-    public static Optional<Problem> checkBetween(Plan source, Plan restore) {
+    static Optional<Problem> checkBetween(Plan source, Plan restore) {
         var before = ClusterFacts.from(source.facts());
         var now = ClusterFacts.from(restore.facts());
         boolean hasChanged = hasLeader(now)

@@ -40,7 +40,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Resolves a point in time to a snapshot and the log entries that follow it. Changes nothing on the hosts. */
-public final class ReplayFactCollector {
+final class ReplayFactCollector {
     private final NodeSet fleet;
     private final ClusterFacts cluster;
     private final ControllerFileAccess files;
@@ -55,7 +55,7 @@ public final class ReplayFactCollector {
         this.snapshots = CachingSnapshotReader.of(files);
     }
 
-    public static ReplayFacts collect(
+    static ReplayFacts collect(
             Collection<ReplayRequest> requests, NodeSet fleet, ClusterFacts cluster, ControllerFileAccess files)
             throws UnfulfilledRequestException {
         var replays = new HashMap<ReplayRequest, ReplayFacts.Replay>();

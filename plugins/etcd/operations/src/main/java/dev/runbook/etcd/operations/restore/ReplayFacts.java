@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Map;
 
 /** The replays that the steps of a plan have requested. */
-public record ReplayFacts(Map<ReplayRequest, Replay> replays) implements PluginFacts {
+record ReplayFacts(Map<ReplayRequest, Replay> replays) implements PluginFacts {
     /** The code of the problem that the prediction of a replay disagrees with etcd. */
-    public static final String DIFFERS_CODE = "replay-differs";
+    static final String DIFFERS_CODE = "replay-differs";
 
     /** The code of the problem that `latest` cannot include every write, because the cluster still accepts writes. */
-    public static final String SERVING_CODE = "cluster-accepts-writes";
+    static final String SERVING_CODE = "cluster-accepts-writes";
 
     /** The cluster token of the temporary member, which has no peers and therefore needs no fresh token. */
-    public static final String TOKEN = "runbook-replay";
+    static final String TOKEN = "runbook-replay";
 
-    public ReplayFacts {
+    ReplayFacts {
         replays = Map.copyOf(replays);
     }
 
@@ -30,7 +30,7 @@ public record ReplayFacts(Map<ReplayRequest, Replay> replays) implements PluginF
      * @param digest the predicted checksum of the keys and leases at the revision
      * @param notes the description of the point for the plan
      */
-    public record Replay(
+    record Replay(
             Path snapshot,
             Path log,
             List<String> peerUrls,

@@ -5,4 +5,4 @@ import dev.runbook.etcd.core.history.RecoveryTarget;
 import java.nio.file.Path;
 
 /** Requests the log entries that lead from a snapshot, or from a backup in a store, to a point in time. */
-public record ReplayRequest(Path snapshot, RecoveryTarget until) implements FactRequest.PluginRequest {}
+record ReplayRequest(Path snapshot, RecoveryTarget until) implements FactRequest.PluginRequest {}

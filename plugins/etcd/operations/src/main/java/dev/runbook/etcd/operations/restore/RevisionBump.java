@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  * restored cluster must start above the highest revision that any client may have seen. Otherwise, clients silently
  * miss events.
  */
-public sealed interface RevisionBump {
+sealed interface RevisionBump {
     /** The margin, in revisions, for writes that occur between fact gathering and stopping the members. */
     long MARGIN = DataFingerprint.RESTORE_BUMP;
 

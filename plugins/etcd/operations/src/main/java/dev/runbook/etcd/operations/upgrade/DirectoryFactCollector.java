@@ -13,10 +13,10 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /** Gathers facts about host directories that a runbook refers to, such as kubeadm's backup directories. */
-public final class DirectoryFactCollector {
+final class DirectoryFactCollector {
     private DirectoryFactCollector() {}
 
-    public static ClusterFacts addDirectoryFacts(ClusterFacts facts, NodeSet fleet, String host, String path) {
+    static ClusterFacts addDirectoryFacts(ClusterFacts facts, NodeSet fleet, String host, String path) {
         var directories = new ArrayList<>(facts.forSteps().directories());
         var node = new CachingHostQueryClient(fleet.node(host));
         var problems = new ArrayList<>(facts.of(host).problems());

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Gathers the kubelet versions that are needed to change the Kubernetes version. */
-public final class VersionFactCollector {
+final class VersionFactCollector {
     private static final Duration DEADLINE = Duration.ofMinutes(2);
     private static final HostQuery KUBELET = new HostQuery.BinaryLookupQuery("kubelet", List.of("--version"));
     private static final String NODES = "/registry/minions/";
@@ -35,7 +35,7 @@ public final class VersionFactCollector {
     /**
      * Adds the kubelet versions to the cluster facts. Reports unreachable hosts as errors.
      */
-    public static ClusterFacts addVersionFacts(ClusterFacts facts, NodeSet fleet) {
+    static ClusterFacts addVersionFacts(ClusterFacts facts, NodeSet fleet) {
         var nodes = readKubeletVersionsFromEtcd(facts, fleet);
         var kubelets = new TreeMap<>(nodes.orElse(Map.of()));
         var failed = facts.forSteps().versions().failedProbes();
