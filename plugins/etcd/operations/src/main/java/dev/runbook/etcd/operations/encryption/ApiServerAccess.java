@@ -7,4 +7,4 @@ package dev.runbook.etcd.operations.encryption;
  * @param caFile the CA certificate that signed the serving certificate
  * @param kubeconfig a kubeconfig whose current user has a client certificate or a token
  */
-public record ApiServerAccess(String host, int port, String caFile, String kubeconfig) {}
+record ApiServerAccess(String host, int port, String caFile, String kubeconfig) {}

@@ -14,8 +14,8 @@ import java.util.List;
  * @param endpoints the members in {@code --etcd-servers}, with the API server's client certificate
  * @param prefix the value of {@code --etcd-prefix}, with a leading and a final slash
  */
-public record ApiServerStorage(List<EtcdConnectionConfig> endpoints, String prefix) {
-    public ApiServerStorage {
+record ApiServerStorage(List<EtcdConnectionConfig> endpoints, String prefix) {
+    ApiServerStorage {
         endpoints = List.copyOf(endpoints);
     }
 

@@ -12,8 +12,8 @@ import java.util.Map;
 
 /** Checks that no API server other than those at the given IP addresses holds a lease in etcd. */
 @StoredName("probe.no-other-api-server")
-public record NoOtherApiServerProbe(ApiServerStorage storage, List<String> addresses) implements EncryptionProbe {
-    public NoOtherApiServerProbe {
+record NoOtherApiServerProbe(ApiServerStorage storage, List<String> addresses) implements EncryptionProbe {
+    NoOtherApiServerProbe {
         addresses = List.copyOf(addresses);
     }
 

@@ -21,7 +21,7 @@ import java.time.Duration;
  * {@code GuaranteedUpdate}). Unlike a replacement, an empty patch cannot overwrite a concurrent change.
  */
 @StoredName("encryption.rewrite-objects")
-public record RewriteEncryptedObjects(ApiServerAccess api, String configuration, Duration deadline)
+record RewriteEncryptedObjects(ApiServerAccess api, String configuration, Duration deadline)
         implements EncryptionAction {
     @Override
     public String describe() {

@@ -7,7 +7,7 @@ import dev.runbook.engine.transport.shell.RemoteShellNode;
 
 /** Checks that a kubeconfig may list and patch every resource that an EncryptionConfiguration encrypts. */
 @StoredName("probe.rewrite-permitted")
-public record RewritePermittedProbe(ApiServerAccess api, String configuration) implements EncryptionProbe {
+record RewritePermittedProbe(ApiServerAccess api, String configuration) implements EncryptionProbe {
     @Override
     public String describe() {
         return api.kubeconfig() + " may list and patch every encrypted resource";

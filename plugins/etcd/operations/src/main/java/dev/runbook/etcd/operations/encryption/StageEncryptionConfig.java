@@ -31,7 +31,7 @@ import java.util.TreeMap;
  * @param peers the paths of the configurations of the other API servers, by host
  */
 @StoredName("encryption.stage-config")
-public record StageEncryptionConfig(
+record StageEncryptionConfig(
         String source,
         String staged,
         PathAttributes attributes,
@@ -42,7 +42,7 @@ public record StageEncryptionConfig(
     private static final ShellScript SCRIPT = ShellScript.of(StageEncryptionConfig.class, "encryption.sh");
 
     /** A change to an EncryptionConfiguration, with the condition that all other API servers must meet first. */
-    public enum KeyChange {
+    enum KeyChange {
         /** Adds the key for decryption. The first host gets a random key, and the other hosts get a copy. */
         ADD,
         /** Encrypts with the key. Every API server must have the key. */
@@ -53,7 +53,7 @@ public record StageEncryptionConfig(
         REMOVE_OTHERS
     }
 
-    public StageEncryptionConfig {
+    StageEncryptionConfig {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
     }
 

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * @param onlyKey if present, only the key with this name may be used
  */
 @StoredName("probe.values-decryptable")
-public record ValuesDecryptableProbe(ApiServerStorage storage, String configuration, Optional<String> onlyKey)
+record ValuesDecryptableProbe(ApiServerStorage storage, String configuration, Optional<String> onlyKey)
         implements EncryptionProbe {
     @Override
     public String describe() {

@@ -14,8 +14,7 @@ import java.util.List;
 
 /** Compacts the key history up to a revision and waits until the member has freed the database pages. */
 @StoredName("etcd.compact")
-public record CompactHistory(EtcdctlConnection clusterAccess, long revision, Duration deadline)
-        implements MaintenanceAction {
+record CompactHistory(EtcdctlConnection clusterAccess, long revision, Duration deadline) implements MaintenanceAction {
     @Override
     public String describe() {
         return "compact the key history up to revision " + revision;

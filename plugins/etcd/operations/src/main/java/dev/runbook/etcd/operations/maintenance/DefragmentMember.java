@@ -21,10 +21,10 @@ import java.util.Optional;
  *     further member is paused.
  */
 @StoredName("etcd.defragment")
-public record DefragmentMember(EtcdctlConnection clusterAccess, Duration deadline, Optional<Duration> longestPause)
+record DefragmentMember(EtcdctlConnection clusterAccess, Duration deadline, Optional<Duration> longestPause)
         implements MaintenanceAction {
     /** The time after which etcd fails a write: 5 s plus two election timeouts (ServerConfig.ReqTimeout). */
-    public static final Duration LONG_PAUSE = Duration.ofSeconds(7);
+    static final Duration LONG_PAUSE = Duration.ofSeconds(7);
 
     @Override
     public String describe() {

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
  * (etcd: server/etcdserver/v3_server.go, {@code Alarm}).
  */
 @StoredName("raft.advance-index")
-public record AdvanceRaftIndexAction(EtcdConnectionConfig access, long entries, Duration deadline)
+record AdvanceRaftIndexAction(EtcdConnectionConfig access, long entries, Duration deadline)
         implements ControlPlaneAction, TimedAction {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 

@@ -10,7 +10,7 @@ import dev.runbook.etcd.cluster.simulation.SimulatedControlPlane;
 
 /** Checks that an etcd binary runs on this host and reports the expected version, such as {@code 3.5.30}. */
 @StoredName("probe.binary-version")
-public record BinaryVersionProbe(String path, String version) implements ShellProbe {
+record BinaryVersionProbe(String path, String version) implements ShellProbe {
     @Override
     public String describe() {
         return path + " runs on this host and reports version " + version;

@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Cancels a downgrade, so that the cluster version is again determined by the member versions. */
 @StoredName("etcd.cancel-downgrade")
-public record CancelDowngrade(EtcdctlConnection clusterAccess) implements MaintenanceAction {
+record CancelDowngrade(EtcdctlConnection clusterAccess) implements MaintenanceAction {
     @Override
     public String describe() {
         return "cancel the downgrade";

@@ -16,7 +16,7 @@ import java.util.List;
  * @param version the target version as MAJOR.MINOR
  */
 @StoredName("etcd.enable-downgrade")
-public record EnableDowngrade(EtcdctlConnection clusterAccess, String version) implements MaintenanceAction {
+record EnableDowngrade(EtcdctlConnection clusterAccess, String version) implements MaintenanceAction {
     @Override
     public String describe() {
         return "enable the downgrade to " + version + " and wait for all members to migrate their storage";

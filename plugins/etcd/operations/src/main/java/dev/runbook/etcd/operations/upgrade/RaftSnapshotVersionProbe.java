@@ -10,7 +10,7 @@ import dev.runbook.api.model.StoredName;
  * upgrade to etcd 3.7 requires.
  */
 @StoredName("probe.raft-snapshot-version")
-public record RaftSnapshotVersionProbe(String snapshots, String log) implements RaftLogProbe {
+record RaftSnapshotVersionProbe(String snapshots, String log) implements RaftLogProbe {
     @Override
     public String describe() {
         return "the member is ready for etcd 3.7";

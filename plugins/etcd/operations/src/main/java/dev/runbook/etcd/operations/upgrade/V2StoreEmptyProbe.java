@@ -7,7 +7,7 @@ import dev.runbook.api.model.StoredName;
 
 /** Checks that the latest Raft snapshot has no v2 keys, users or roles, which prevent etcd 3.6 from starting. */
 @StoredName("probe.v2-store-empty")
-public record V2StoreEmptyProbe(String snapshots) implements RaftLogProbe {
+record V2StoreEmptyProbe(String snapshots) implements RaftLogProbe {
     @Override
     public String describe() {
         return "the member's Raft snapshot contains no v2 data";

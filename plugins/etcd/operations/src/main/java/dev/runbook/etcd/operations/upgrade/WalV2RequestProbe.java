@@ -7,7 +7,7 @@ import dev.runbook.api.model.StoredName;
 
 /** Checks that the WAL has no v2 requests after the latest Raft snapshot, because etcd 3.6 cannot replay them. */
 @StoredName("probe.wal-v2-request")
-public record WalV2RequestProbe(String log) implements RaftLogProbe {
+record WalV2RequestProbe(String log) implements RaftLogProbe {
     @Override
     public String describe() {
         return "the member's WAL contains no v2 requests to replay";
