@@ -1,4 +1,4 @@
-/** The installed plugins, and the names under which files store their records. */
+/** The installed plugins, and their step types and extensions. */
 @NullMarked
 package dev.runbook.engine.language.catalog;
 
