@@ -30,7 +30,7 @@ public final class SimulatedCluster {
     private final String oldCluster;
     private final int size;
     private final Map<String, SimulatedEtcdMember> members = new TreeMap<>();
-    public final Set<String> apiServers = new TreeSet<>();
+    private final Set<String> apiServers = new TreeSet<>();
     private boolean hasApiServers;
     private final Map<String, SimulatedEtcdStore> stores = new TreeMap<>();
     private final Map<String, String> addresses = new TreeMap<>();
