@@ -46,9 +46,14 @@ public record ShellScript(Class<?> owner, List<String> resources, List<ShellScri
         dependencies = List.copyOf(dependencies);
     }
 
+    /** Creates a script without dependencies. */
+    public ShellScript(Class<?> owner, List<String> resources) {
+        this(owner, resources, List.of());
+    }
+
     /** Returns the script that consists of the given resources in the package of a class. */
     public static ShellScript of(Class<?> owner, String... resources) {
-        return new ShellScript(owner, List.of(resources), List.of());
+        return new ShellScript(owner, List.of(resources));
     }
 
     /** Returns a copy of this script that may also call the functions of another script. */
