@@ -222,7 +222,7 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
         for (int attempt = 0; attempt < 3; attempt++) {
             var taken = (TakeoverResult.AvailableRun)
                     find(RecoveryRequest.Purpose.REVERT, Optional.of("a"), Optional.empty());
-            taken.run().lock().orElseThrow().close();
+            taken.run().releaseDirectoryLock();
         }
         unreachableHosts.clear();
 

@@ -245,7 +245,7 @@ public final class PreviousRun {
         }
     }
 
-    public Optional<RunLock> lock() {
+    Optional<RunLock> lock() {
         return lock;
     }
 

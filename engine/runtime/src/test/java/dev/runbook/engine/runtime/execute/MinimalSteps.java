@@ -29,7 +29,7 @@ final class MinimalSteps {
                     Optional.empty(),
                     Duration.ofMinutes(5),
                     irreversible
-                            ? new CommandSideEffect.IrreversibleSideEffect()
+                            ? new CommandSideEffect.PermanentSideEffect()
                             : new CommandSideEffect.ReversibleSideEffect(undo));
         }
     }

@@ -100,9 +100,10 @@ class DiscoveredInventoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"discovery/peers.sh", "facts/names.sh"})
+    @ValueSource(strings = {"discovery/peers.sh", "facts/gather/names.sh"})
     void passesShellcheck(String script) throws IOException, InterruptedException {
-        var process = new ProcessBuilder("shellcheck", "-s", "sh", "src/main/resources/dev/runbook/etcd/cluster/" + script)
+        var process = new ProcessBuilder(
+                        "shellcheck", "-s", "sh", "src/main/resources/dev/runbook/etcd/cluster/" + script)
                 .redirectErrorStream(true)
                 .start();
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
