@@ -1,11 +1,18 @@
 package dev.runbook.cli.testing;
 
+import java.io.File;
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.LockSupport;
@@ -30,17 +37,59 @@ public final class SecretScan implements AutoCloseable {
         watch.start();
     }
 
+    /**
+     * Keeps the {@code cmdline} file of each process open, which is several times cheaper than opening it in every round.
+     * Each read returns the current arguments, also after an {@code exec}.
+     */
     private void watchArguments() {
-        while (!Thread.currentThread().isInterrupted()) {
-            ProcessHandle.allProcesses().forEach(process -> {
-                var arguments = Path.of("/proc", Long.toString(process.pid()), "cmdline");
+        var files = new HashMap<String, RandomAccessFile>();
+        var buffer = new byte[8192];
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                openNewProcesses(files);
+                files.entrySet().removeIf(process -> !scanArguments(process.getKey(), process.getValue(), buffer));
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+        } finally {
+            files.values().forEach(SecretScan::closeFile);
+        }
+    }
+
+    private static void openNewProcesses(Map<String, RandomAccessFile> files) {
+        for (var name : Objects.requireNonNull(new File("/proc").list(), "cannot list /proc")) {
+            if (Character.isDigit(name.charAt(0)) && !files.containsKey(name)) {
                 try {
-                    scan("arguments of " + process.pid(), Files.readString(arguments, StandardCharsets.ISO_8859_1));
-                } catch (IOException ended) {
-                    // The scanned process exited before its command-line arguments could be read.
+                    files.put(name, new RandomAccessFile("/proc/" + name + "/cmdline", "r"));
+                } catch (FileNotFoundException ended) {
+                    // The process exited before its command-line arguments could be read.
                 }
-            });
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+        }
+    }
+
+    /** Scans the arguments of a process. If the process has exited, closes the file and returns false. */
+    private boolean scanArguments(String pid, RandomAccessFile file, byte[] buffer) {
+        var arguments = new StringBuilder();
+        try {
+            file.seek(0);
+            int count;
+            do {
+                count = Math.max(0, file.read(buffer));
+                arguments.append(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+            } while (count == buffer.length);
+        } catch (IOException ended) {
+            closeFile(file);
+            return false;
+        }
+        scan("arguments of " + pid, arguments.toString());
+        return true;
+    }
+
+    private static void closeFile(RandomAccessFile file) {
+        try {
+            file.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot close a file in /proc", e);
         }
     }
 
