@@ -48,7 +48,7 @@ class BadInputTest {
         members = ControlPlanes.secondExternal();
         members.awaitSettled();
         snapshot = members.backUp(
-                new CliRunner(backups.resolve("state")), backups.resolve("backup.db"), LoginAccount.ROOT);
+                CliRunner.resident(backups.resolve("state")), backups.resolve("backup.db"), LoginAccount.ROOT);
         members.fleet().nodes().forEach(node -> node.exec("rm -rf /var/lib/runbook"));
     }
 
@@ -222,6 +222,6 @@ class BadInputTest {
                 "-e",
                 "snapshot=" + snapshot));
         arguments.addAll(List.of(extraArguments));
-        return new CliRunner(directory.resolve("state")).run(arguments);
+        return CliRunner.resident(directory.resolve("state")).run(arguments);
     }
 }

@@ -33,7 +33,7 @@ class DetailedExitCodeTest {
               - checkpoint:
             """);
 
-        new CliRunner(directory.resolve("state"))
+        CliRunner.resident(directory.resolve("state"))
                 .run("plan", runbook.toString(), "-i", inventory.toString(), "--detailed-exitcode")
                 .expect(expected);
 

@@ -182,6 +182,7 @@ class EditedFileTest {
     }
 
     private CliRunner runner(String machine) {
-        return new CliRunner(directory.resolve(machine));
+        // Host locks tell the two controllers apart by their process IDs.
+        return new CliRunner(directory.resolve(machine), /* isResident= */ machine.equals("first"));
     }
 }

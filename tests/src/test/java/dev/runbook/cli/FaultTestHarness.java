@@ -26,7 +26,7 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
         controlPlane.awaitSettled();
         var before = controlPlane.writeUniqueObject("before");
         var snapshot = controlPlane.backUp(
-                new CliRunner(directory.resolve("backup")), directory.resolve("backup.db"), LoginAccount.ROOT);
+                CliRunner.resident(directory.resolve("backup")), directory.resolve("backup.db"), LoginAccount.ROOT);
         return new FaultTestHarness(controlPlane, snapshot, before, controlPlane.writeUniqueObject("after"));
     }
 
@@ -47,9 +47,8 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
         fault.prepare().accept(node);
         CliResult result;
         try {
-            result = new CliRunner(directory.resolve("state"))
-                    .start(controlPlane.applyArguments(runbook, LoginAccount.ROOT, "snapshot=" + snapshot, "--timings"))
-                    .awaitResult(CliRunner.TIMEOUT);
+            result = CliRunner.resident(directory.resolve("state"))
+                    .run(controlPlane.applyArguments(runbook, LoginAccount.ROOT, "snapshot=" + snapshot, "--timings"));
         } finally {
             fault.repair().accept(node);
         }

@@ -230,7 +230,7 @@ public class FaultsExternalTest {
             """);
         harness.assertRollsBack(slow, directory, running -> {
             running.awaitStep("command");
-            var second = new CliRunner(directory.resolve("second"))
+            var second = CliRunner.resident(directory.resolve("second"))
                     .run(harness.controlPlane()
                             .applyArguments(
                                     CliRunner.shippedRunbook("backup.yml"),

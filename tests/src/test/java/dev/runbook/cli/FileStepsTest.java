@@ -139,7 +139,7 @@ class FileStepsTest {
         assertThat(json.stdout())
                 .contains("partly-applied", "has run, and has no undo")
                 .doesNotContain("runbook revert");
-        new CliRunner(directory.resolve("state"))
+        CliRunner.resident(directory.resolve("state"))
                 .run("revert", result.runId(), "-y")
                 .expect(ExitCode.DONE);
         assertThat(host.resolve("kept")).doesNotExist();
@@ -153,7 +153,7 @@ class FileStepsTest {
                 - command: {argv: [sh, -c, 'echo data >HOST/file; false'], read_only: true}
                 """);
         var id = run("apply", runbook, "-y").expect(ExitCode.ROLLED_BACK).runId();
-        var cli = new CliRunner(directory.resolve("state"));
+        var cli = CliRunner.resident(directory.resolve("state"));
 
         assertThat(cli.run("runs", "clean", "--keep=0", "-y")
                         .expect(ExitCode.DONE)
@@ -198,6 +198,6 @@ class FileStepsTest {
                 "-i",
                 directory.resolve("inventory.yml").toString()));
         arguments.addAll(List.of(options));
-        return new CliRunner(directory.resolve("state")).run(arguments);
+        return CliRunner.resident(directory.resolve("state")).run(arguments);
     }
 }

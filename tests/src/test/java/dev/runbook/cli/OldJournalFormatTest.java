@@ -27,7 +27,7 @@ class OldJournalFormatTest {
 
     @Test
     void explainsOlderJournalAndStillListsOtherRuns() throws IOException {
-        var program = new CliRunner(directory);
+        var program = CliRunner.resident(directory);
         var backup = program.run(List.of(
                 "apply",
                 CliRunner.shippedRunbook("backup.yml").toString(),

@@ -57,7 +57,7 @@ class RevertTest {
 
     @BeforeEach
     void writeFiles() throws IOException {
-        program = new CliRunner(directory.resolve("state"));
+        program = CliRunner.resident(directory.resolve("state"));
         backup = SimulatedBackup.writeTo(directory.resolve("backup.db"));
         Files.writeString(directory.resolve("site.yml"), RUNBOOK.replace("backup", "snapshot"));
         Files.writeString(directory.resolve("renamed-input.yml"), RUNBOOK);

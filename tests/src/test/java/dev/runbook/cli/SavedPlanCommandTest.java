@@ -35,7 +35,7 @@ class SavedPlanCommandTest {
 
     @BeforeEach
     void savePlan() throws IOException {
-        program = new CliRunner(directory.resolve("state"));
+        program = CliRunner.resident(directory.resolve("state"));
         inventory = copy(CliRunner.home().resolve("inventory/simulated.yml"), "inventory.yml");
         runbook = CliRunner.copyShippedRunbooks(directory).resolve("restore.yml");
         snapshot = SimulatedBackup.writeTo(directory.resolve("snapshot.db"));

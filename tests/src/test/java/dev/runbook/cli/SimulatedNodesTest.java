@@ -34,7 +34,7 @@ class SimulatedNodesTest {
 
     @BeforeEach
     void backUp() throws IOException {
-        program = new CliRunner(directory.resolve("state"));
+        program = CliRunner.resident(directory.resolve("state"));
         snapshot = SimulatedBackup.writeTo(directory.resolve("snapshot.db"));
     }
 

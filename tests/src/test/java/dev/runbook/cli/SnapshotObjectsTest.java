@@ -29,11 +29,11 @@ class SnapshotObjectsTest {
     private Path directory;
 
     private String snapshot = "";
-    private CliRunner program = new CliRunner(Path.of(""));
+    private CliRunner program = CliRunner.resident(Path.of(""));
 
     @BeforeEach
     void setUp() throws IOException {
-        program = new CliRunner(directory.resolve("state"));
+        program = CliRunner.resident(directory.resolve("state"));
         snapshot = decompressResource("namespace.db");
     }
 

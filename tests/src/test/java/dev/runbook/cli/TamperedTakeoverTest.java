@@ -58,7 +58,7 @@ class TamperedTakeoverTest {
         assertThat(takeOver("resume").expect(ExitCode.PREFLIGHT).stderr())
                 .contains("untrusted-plan", "neither run nor undo", "step 2 (");
 
-        var resumed = new CliRunner(directory.resolve("second"))
+        var resumed = CliRunner.resident(directory.resolve("second"))
                 .runTrustingStoredPlan(takeoverArguments("resume"))
                 .expect(ExitCode.DONE);
         assertThat(resumed.toString()).contains("was omitted on the controller");
@@ -99,7 +99,7 @@ class TamperedTakeoverTest {
         takeOver("rollback");
         Files.delete(down);
 
-        var refused = new CliRunner(directory.resolve("second")).run("rollback", run, "-y");
+        var refused = CliRunner.resident(directory.resolve("second")).run("rollback", run, "-y");
 
         assertThat(directory.resolve("forged")).doesNotExist();
         assertThat(refused.exitCode()).isNotZero();
@@ -196,7 +196,7 @@ class TamperedTakeoverTest {
                 .replaceFirst("\"roles\":\\[[^]]*]", "\"roles\":[\"RESTORES_DATA\",\"SAVES_SNAPSHOT\"]"));
         takeOver("resume").expect(ExitCode.DONE);
 
-        assertThat(new CliRunner(directory.resolve("second"))
+        assertThat(CliRunner.resident(directory.resolve("second"))
                         .run("revert", run, "-y")
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())
@@ -276,7 +276,7 @@ class TamperedTakeoverTest {
     }
 
     private CliResult takeOver(String command) {
-        return new CliRunner(directory.resolve("second")).run(takeoverArguments(command));
+        return CliRunner.resident(directory.resolve("second")).run(takeoverArguments(command));
     }
 
     private List<String> takeoverArguments(String command) {

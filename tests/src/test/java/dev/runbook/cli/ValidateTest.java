@@ -101,7 +101,7 @@ class ValidateTest {
     }
 
     private CliResult run(String... arguments) {
-        return new CliRunner(directory.resolve("state")).run(arguments);
+        return CliRunner.resident(directory.resolve("state")).run(arguments);
     }
 
     private static String runbook(String name) {

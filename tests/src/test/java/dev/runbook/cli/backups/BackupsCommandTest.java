@@ -73,7 +73,7 @@ class BackupsCommandTest {
     void writesMetricsToDirectoryThatCannotBeRead() throws Exception {
         var drop = Files.createDirectory(directory.resolve("drop"));
         Files.setAttribute(drop, "unix:mode", 0333);
-        new CliRunner(directory.resolve("state"))
+        CliRunner.resident(directory.resolve("state"))
                 .runUnder(
                         List.of("setpriv", "--bounding-set=-dac_override,-dac_read_search"),
                         List.of("backups", "status", prod, "--metrics", drop + "/runbook.prom"))
@@ -97,7 +97,7 @@ class BackupsCommandTest {
                         .expect(ExitCode.DONE)
                         .stderr())
                 .contains("skipped the newer backup " + newer + ": the backup has never been verified");
-        assertThat(new CliRunner(directory.resolve("state"))
+        assertThat(CliRunner.resident(directory.resolve("state"))
                         .run("snapshot", "ls", fetched.toString())
                         .expect(ExitCode.DONE)
                         .stdout())
@@ -125,7 +125,7 @@ class BackupsCommandTest {
     }
 
     private CliResult searchBackups(String object) {
-        return new CliRunner(directory.resolve("state"))
+        return CliRunner.resident(directory.resolve("state"))
                 .run(
                         "history",
                         object,
@@ -191,7 +191,7 @@ class BackupsCommandTest {
             var url = "s3://backups/prod?region=us-east-1&endpoint=http://127.0.0.1:"
                     + server.getAddress().getPort();
 
-            var result = new CliRunner(directory.resolve("state"))
+            var result = CliRunner.resident(directory.resolve("state"))
                     .run(
                             directory,
                             Map.of("AWS_ACCESS_KEY_ID", "tester", "AWS_SECRET_ACCESS_KEY", "secret"),
@@ -241,7 +241,7 @@ class BackupsCommandTest {
                         .stderr())
                 .contains("the last check of the backup failed");
 
-        var withoutKey = new CliRunner(directory.resolve("state")).run("backups", "verify", prod + "/" + older);
+        var withoutKey = CliRunner.resident(directory.resolve("state")).run("backups", "verify", prod + "/" + older);
         assertThat(withoutKey.expect(ExitCode.BAD_INPUT).stderr()).contains("no identity was provided");
         assertThat(run("list", prod + "/" + older.replace("-r", "-r9"))
                         .expect(ExitCode.BAD_INPUT)
@@ -252,7 +252,7 @@ class BackupsCommandTest {
     private CliResult run(String... arguments) {
         var command = new ArrayList<>(List.of("backups"));
         command.addAll(List.of(arguments));
-        return new CliRunner(directory.resolve("state"))
+        return CliRunner.resident(directory.resolve("state"))
                 .run(directory, Map.of("RUNBOOK_AGE_IDENTITY", store.identity().toString()), command);
     }
 }

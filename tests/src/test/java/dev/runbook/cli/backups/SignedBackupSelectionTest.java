@@ -127,7 +127,7 @@ class SignedBackupSelectionTest {
             var arguments = new ArrayList<>(command);
             arguments.addAll(List.of("--allowed-signers", signer.publicKey().toString()));
 
-            var result = new CliRunner(directory.resolve("state")).run(arguments);
+            var result = CliRunner.resident(directory.resolve("state")).run(arguments);
 
             assertThat(result.expect(ExitCode.BAD_INPUT).stderr()).contains(file + " has no signature");
         }
@@ -148,6 +148,6 @@ class SignedBackupSelectionTest {
                 "--allowed-signers",
                 signer.publicKey().toString()));
         arguments.addAll(List.of(options));
-        return new CliRunner(directory.resolve("state")).run(arguments);
+        return CliRunner.resident(directory.resolve("state")).run(arguments);
     }
 }

@@ -90,6 +90,6 @@ class UntrustedBackupTest {
     }
 
     private CliResult run(String... arguments) {
-        return new CliRunner(directory.resolve("state")).run(arguments);
+        return CliRunner.resident(directory.resolve("state")).run(arguments);
     }
 }

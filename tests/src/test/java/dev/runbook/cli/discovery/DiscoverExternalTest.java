@@ -132,7 +132,7 @@ class DiscoverExternalTest {
 
         // A suggested command names the saved inventory, which has only the first host.
         try (var saved = Files.newDirectoryStream(operator.state().resolve("inventories"), "*.yml")) {
-            var suggested = new CliRunner(operator.state())
+            var suggested = CliRunner.resident(operator.state())
                     .run(
                             "apply",
                             "restore",

@@ -22,7 +22,7 @@ record SingleHostOperator(TestCluster fleet, Path state, Path knownHosts) {
         arguments.add("root@" + host.address());
         arguments.add("--known-hosts=" + knownHosts);
         arguments.add("--private-key=" + fleet.directory().resolve("id_ed25519"));
-        return new CliRunner(state).run(arguments);
+        return CliRunner.resident(state).run(arguments);
     }
 
     /** Runs the suggested command that follows the given condition. */
@@ -32,6 +32,6 @@ record SingleHostOperator(TestCluster fleet, Path state, Path knownHosts) {
         assertThat(command.find())
                 .as("a command after \"%s\" in%n%s", condition, refusal)
                 .isTrue();
-        return new CliRunner(state).run(command.group(1).split(" ", -1));
+        return CliRunner.resident(state).run(command.group(1).split(" ", -1));
     }
 }

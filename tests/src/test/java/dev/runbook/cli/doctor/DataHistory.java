@@ -2,9 +2,9 @@ package dev.runbook.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.ResidentCli;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ClusterShell;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.fleet.LoginAccount;
@@ -44,7 +44,7 @@ final class DataHistory {
     private static final int MAX_ADVICE = 6;
 
     private final ControlPlane cluster;
-    private final ResidentCli cli;
+    private final CliRunner cli;
     private final ClusterShell shell;
     private final Path store;
     private final List<TestClusterNode> nodes;
@@ -57,7 +57,7 @@ final class DataHistory {
     private int lastGeneration;
 
     /** Erases the hosts, and starts a new cluster. */
-    DataHistory(ControlPlane cluster, ResidentCli cli, Path directory) {
+    DataHistory(ControlPlane cluster, CliRunner cli, Path directory) {
         this.cluster = cluster;
         this.cli = cli;
         this.shell = new ClusterShell(directory, Map.of());

@@ -2,8 +2,8 @@ package dev.runbook.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.ResidentCli;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.DebianSuite;
@@ -35,17 +35,16 @@ class DataHistoryTest {
     private static final int EVENTS = 9;
 
     private ControlPlane cluster;
-    private ResidentCli cli;
+    private CliRunner cli;
 
     @BeforeAll
-    void startHosts(@TempDir Path directory) throws IOException {
-        cli = new ResidentCli(directory);
+    void startHosts(@TempDir Path directory) {
+        cli = CliRunner.resident(directory.resolve("state"));
         cluster = ControlPlane.external(TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 3));
     }
 
     @AfterAll
     void removeHosts() {
-        cli.close();
         cluster.fleet().close();
     }
 

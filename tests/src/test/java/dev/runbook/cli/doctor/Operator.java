@@ -56,7 +56,7 @@ record Operator(ControlPlane cluster, LoginAccount login, Path directory) {
         if (!all.contains("--duration")) {
             all.addAll(List.of("--duration", "0s"));
         }
-        var result = program().run(all);
+        var result = CliRunner.resident(program().state()).run(all);
         System.out.println(result);
         return result;
     }

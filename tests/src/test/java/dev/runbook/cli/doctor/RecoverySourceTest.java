@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.DebianSuite;
@@ -83,7 +84,7 @@ class RecoverySourceTest {
         if (command.equals("apply")) {
             arguments.add("-y");
         }
-        var result = operator.program().run(arguments);
+        var result = CliRunner.resident(operator.program().state()).run(arguments);
         System.out.println(result);
         return result;
     }

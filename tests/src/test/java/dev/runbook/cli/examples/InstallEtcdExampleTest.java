@@ -89,7 +89,7 @@ class InstallEtcdExampleTest {
     }
 
     private CliResult apply(TestCluster fleet, Path runbook, String input) {
-        return new CliRunner(directory.resolve("state"))
+        return CliRunner.resident(directory.resolve("state"))
                 .run(
                         "apply",
                         runbook.toString(),

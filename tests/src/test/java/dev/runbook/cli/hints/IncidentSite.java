@@ -1,7 +1,6 @@
 package dev.runbook.cli.hints;
 
 import dev.runbook.api.model.CommandText;
-import dev.runbook.cli.ResidentCli;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
@@ -40,14 +39,14 @@ final class IncidentSite implements AutoCloseable {
 
     private final Path directory;
     private final TestCluster cluster = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, HOSTS.size());
-    private final ResidentCli cli;
+    private final CliRunner cli;
     private final Map<Job, List<CrashPoint>> crashPoints = new EnumMap<>(Job.class);
     private final Set<String> lost = new TreeSet<>();
     private Job job = Job.RESTORE;
 
     IncidentSite(Path directory) throws IOException {
         this.directory = directory;
-        cli = new ResidentCli(directory);
+        cli = CliRunner.resident(directory.resolve("state"));
         var inventory = new StringBuilder();
         for (var node : cluster.nodes()) {
             inventory.append("%s ansible_host=%s ansible_user=ops ansible_ssh_private_key_file=%s%n"
@@ -120,8 +119,7 @@ final class IncidentSite implements AutoCloseable {
 
     /** Kills the controller of the job, and returns the ID of the run. */
     String killJobAt(CrashPoint point) {
-        return new CliRunner(directory.resolve("state"))
-                .runAndKillAfter(point.number(), toArguments(formatJob() + " --json"))
+        return cli.runAndKillAfter(point.number(), toArguments(formatJob() + " --json"))
                 .runId();
     }
 
@@ -196,7 +194,6 @@ final class IncidentSite implements AutoCloseable {
 
     @Override
     public void close() {
-        cli.close();
         cluster.close();
     }
 }

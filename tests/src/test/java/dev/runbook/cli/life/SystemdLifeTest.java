@@ -89,7 +89,7 @@ class SystemdLifeTest implements CompletionCheck.Subject {
 
     @Override
     public CliRunner program() {
-        return new CliRunner(directory.resolve("state"));
+        return CliRunner.resident(directory.resolve("state"));
     }
 
     @BeforeEach

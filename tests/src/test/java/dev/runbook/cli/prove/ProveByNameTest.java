@@ -68,7 +68,7 @@ class ProveByNameTest {
     @Test
     void readsCompressedSnapshot() {
         var snapshot = CliRunner.home().resolve("plugins/etcd/core/src/test/resources/etcd/etcd-3.5.16-mixed.db.gz");
-        assertThat(new CliRunner(directory.resolve("state"))
+        assertThat(CliRunner.resident(directory.resolve("state"))
                         .run("prove", CliRunner.shippedRunbook("restore.yml").toString(), "-e", "snapshot=" + snapshot)
                         .stderr())
                 .contains("[snapshot-member-mismatch]");

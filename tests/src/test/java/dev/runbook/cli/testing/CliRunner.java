@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -18,10 +19,29 @@ import java.util.stream.Stream;
 /**
  * Runs the CLI in a separate process with the test class path, like {@code ./runbook}. Runs are stored in the
  * {@code state} directory.
+ *
+ * @param isResident see {@link #resident}
  */
-public record CliRunner(Path state) {
+public record CliRunner(Path state, boolean isResident) {
     /** The timeout for one process. On a busy machine, a restore that normally takes seconds can take minutes. */
     public static final Duration TIMEOUT = Duration.ofMinutes(15);
+
+    /** Creates a runner that starts a new process for every command. */
+    public CliRunner(Path state) {
+        this(state, false);
+    }
+
+    /**
+     * Returns a runner whose {@link #run(List)} reuses the process of an earlier command, which saves most of the CPU
+     * time. The methods that take a working directory, a wrapper or a crash point, or that return the process, still
+     * start a new one.
+     *
+     * <p>Do not use this runner to test plugins, the diagnostic log, leaks of secrets, the cleanup at the start and the
+     * exit of a process, or two controllers that differ only in their process ID.
+     */
+    public static CliRunner resident(Path state) {
+        return new CliRunner(state, true);
+    }
 
     /** Returns the project directory, which contains the shipped runbooks. */
     public static Path home() {
@@ -52,8 +72,13 @@ public record CliRunner(Path state) {
         return command;
     }
 
-    /** Runs the CLI and waits for it to exit. */
+    /** Runs a command and waits for its result. */
     public CliResult run(List<String> arguments) {
+        if (isResident) {
+            var environment = new HashMap<>(System.getenv());
+            prepareEnvironment(environment, arguments);
+            return ResidentCli.run(arguments, environment);
+        }
         return start(arguments).awaitResult(TIMEOUT);
     }
 
@@ -147,29 +172,43 @@ public record CliRunner(Path state) {
     }
 
     private CliProcess start(Class<?> main, List<String> arguments, Consumer<ProcessBuilder> customizer) {
-        // Reset the signals, because a build that runs as a background job of a script would pass an ignored SIGINT to
-        // the CLI.
-        var command = new ArrayList<>(List.of("env", "--default-signal=INT,TERM,HUP"));
-        command.addAll(PackagedCli.command());
+        var command = buildJavaCommand();
         command.add(main.getName());
         command.addAll(arguments);
         var builder = new ProcessBuilder(command);
-        builder.environment().put("RUNBOOK_STATE", state.toString());
-        if (arguments.contains("history") || arguments.contains("undelete")) {
-            builder.environment().put("RUNBOOK_CACHE", state.resolve("cache").toString());
-        }
-        builder.environment().put("RUNBOOK_HOME", home().toString());
-        builder.environment()
-                .keySet()
-                .removeAll(List.of("SSH_AUTH_SOCK", "RUNBOOK_BECOME_PASSWORD", "RUNBOOK_BECOME_PASSWORD_COMMAND"));
-        // Hide the environment variables of the CI server that runs these tests, because some tests simulate a
-        // different CI server.
-        builder.environment().keySet().removeIf(name -> name.startsWith("GITHUB_"));
+        prepareEnvironment(builder.environment(), arguments);
         customizer.accept(builder);
         try {
             return new CliProcess(builder.start());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start the CLI", e);
         }
+    }
+
+    /** Returns a modifiable command line, up to but excluding the main class. */
+    static List<String> buildJavaCommand() {
+        // Reset the signals, because a build that runs as a background job of a script would pass an ignored SIGINT to
+        // the CLI.
+        var command = new ArrayList<>(List.of("env", "--default-signal=INT,TERM,HUP"));
+        command.addAll(PackagedCli.command());
+        return command;
+    }
+
+    private void prepareEnvironment(Map<String, String> environment, List<String> arguments) {
+        isolateEnvironment(environment);
+        environment.put("RUNBOOK_STATE", state.toString());
+        if (arguments.contains("history") || arguments.contains("undelete")) {
+            environment.put("RUNBOOK_CACHE", state.resolve("cache").toString());
+        }
+    }
+
+    static void isolateEnvironment(Map<String, String> environment) {
+        environment.put("RUNBOOK_HOME", home().toString());
+        environment
+                .keySet()
+                .removeAll(List.of("SSH_AUTH_SOCK", "RUNBOOK_BECOME_PASSWORD", "RUNBOOK_BECOME_PASSWORD_COMMAND"));
+        // Hide the environment variables of the CI server that runs these tests, because some tests simulate a
+        // different CI server.
+        environment.keySet().removeIf(name -> name.startsWith("GITHUB_"));
     }
 }
