@@ -27,7 +27,7 @@ class BackupPkiTest {
     void rejectsHostNameReservedForSnapshotFile() throws Exception {
         var facts = new ClusterFacts(
                 new LinkedHashMap<>(Map.of("db", SampleFacts.stacked().of("cp1"))), Map.of("etcd", List.of("db")));
-        var plan = new SamplePlans(tempDirectory, facts)
+        var plan = createPlans(tempDirectory, facts)
                 .planSteps("- backup-pki: {to: /srv/backups/prod, encrypt_to:"
                         + " [age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p]}\n");
         assertThat(plan)
