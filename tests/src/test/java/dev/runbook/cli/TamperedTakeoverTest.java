@@ -252,8 +252,9 @@ class TamperedTakeoverTest {
         var events = JournalFile.parseEvents(changed.toString());
         var forged = HostPlanFile.split(
                 (RunEvent.RunBegan) events.getFirst(), (RunEvent.RunPlanned) events.getLast(), Set.of("a"));
-        Files.writeString(
-                fileOnA("plan"), List.copyOf(forged.values()).getFirst().text());
+        var text = List.copyOf(forged.values()).getFirst().text();
+        // A genuine outline has no actions, so the forgery puts the complete plan in its place.
+        Files.writeString(fileOnA("plan"), changed + text.substring(text.indexOf("\n--\n")));
     }
 
     private void claimOnAThatThirdStepStarted() throws IOException {
