@@ -12,7 +12,7 @@ rb_restore_path() { # record [keep]
 
 # Undoes the change in rb_record, however far it got, and deletes its files. May itself be interrupted and repeated.
 # Reads: rb_keeps_used_directory, rb_record
-# Sets: rb_path, rb_record
+# Sets: rb_path
 rb_undo_recorded_change() {
     [ -e "$rb_record" ] || [ -e "$rb_record.holding" ] || return 0
     rb_find_skip_file
@@ -102,6 +102,8 @@ rb_skip_recorded_change() {
     if rb_read_whole_file "$rb_record.holding"; then
         case $rb_text in "$1.files//"*) rm -- "$rb_record.holding" ;; *) rb_holding=${rb_text%%//*} ;; esac
     fi
+    # A retried action records its new change under the original name, where a rollback looks for it.
+    rb_record=$1
     rm -f -- "$1" "$1.attributes"
     rb_text="$rb_path was left as it is, as requested."
     if rb_exists "$rb_holding/original"; then rb_text="$rb_text Its original is in $rb_holding/original"; fi
