@@ -56,7 +56,6 @@ public record RunRepetition(
             return Optional.empty();
         }
         var runbook = checked.loaded().get().runbook();
-        requireOverriddenInputs(runbook.inputs());
         for (var file : runbook.includedFiles()) {
             requireRecordedContent(file.toString(), LocalFileHash.computeSha256(file));
         }
@@ -72,13 +71,14 @@ public record RunRepetition(
     }
 
     /** After a takeover, a default must not silently replace a value that the operator has chosen for the earlier run. */
-    private void requireOverriddenInputs(List<InputDeclaration> declared) throws UsageException {
+    private void requireOverriddenInputs(List<InputDeclaration> declared, String setLater) throws UsageException {
         if (earlier.findMissingPlanParts()
                 .filter(RunEvent.MissingPlanParts::controller)
                 .isEmpty()) {
             return;
         }
         var lost = new TreeSet<>(earlier.startEvent().call().listOverriddenInputs());
+        lost.remove(setLater);
         lost.removeAll(RunbookLoader.listInputNames(given));
         derivedInputs.forEach(text -> lost.remove(text.substring(0, text.indexOf('='))));
         var options = new ArrayList<String>();
@@ -142,6 +142,7 @@ public record RunRepetition(
 
     /** Fails unless the operator has passed every unrecorded input, except for the input that the revert sets later. */
     public void requireUnrecordedInputs(Inputs inputs, String setLater) throws UsageException {
+        requireOverriddenInputs(inputs.declared(), setLater);
         for (var input : inputs.unrecorded()) {
             if (!inputs.given().contains(input.name()) && !input.name().equals(setLater)) {
                 throw new UsageException("the revert of run " + earlier.runId() + " needs the input " + input.name()

@@ -307,6 +307,40 @@ class EtcdRecoveryTest implements RecoveryListener {
         return run;
     }
 
+    /** Passing the snapshot of the original run again would repeat the restore instead of reverting it. */
+    @Test
+    void doesNotAskForOverriddenSnapshotInRevertFromAnotherMachine() throws Exception {
+        useClusterWithoutKubernetes();
+        var shipped = Repository.ROOT.resolve("runbooks");
+        Files.writeString(directory.resolve("own.yml"), """
+            hosts: etcd
+            inputs:
+              snapshot: {type: path, default: nightly.db}
+              reason: {type: string, default: drill}
+            steps:
+              - include: %s/restore.yml
+                with: {snapshot: '{{ inputs.snapshot }}'}
+            """.formatted(directory.relativize(shipped)));
+        var runbook = shipped.relativize(directory.resolve("own")).toString();
+        apply(plan("backup", "to=" + directory.resolve("backup.db")));
+        var run = apply(plan(runbook, "snapshot=backup.db", "reason=outage")).runId();
+        engine = createOtherEngine();
+        var request = new RecoveryRequest(
+                RecoveryRequest.Purpose.RESUME,
+                run,
+                createRequest(runbook),
+                Secrets.NONE,
+                Optional.of("cp1"),
+                Optional.empty(),
+                false,
+                List.of());
+
+        var taken = ((TakeoverResult.AvailableRun) engine.takeOver(request, this)).run();
+
+        assertThatThrownBy(() -> engine.planRevert(taken, createRequest(runbook), this))
+                .hasMessageContaining("Repeat this command with -e reason=STRING. ");
+    }
+
     private Engine createOtherEngine() {
         return new Engine(RunStore.forDirectory(directory.resolve("other")), this::open, engine.clock());
     }
