@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
                     + " on the hosts, and restores that snapshot. The snapshot contains every write that etcd"
                     + " acknowledged before the restore. All writes since the restore are lost.",
             "The new restore uses the runbook and the inputs of the original run. The command refuses if the runbook or"
-                    + " an included file has changed. Secret inputs are not stored, so pass them again.",
+                    + " an included file has changed. Pass secret inputs again. After a takeover, no input is recorded.",
             "To revert an upgrade, this command downgrades etcd one member at a time. No writes are lost.",
             "Shows the plan and asks for confirmation. To undo an unfinished run, use `runbook" + " rollback`."
         })
