@@ -55,9 +55,10 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
 
     /** A commit and a checkpoint apply to their hosts without any action. */
     private static boolean takesPart(String host, RunPlan.Step step) {
-        return step.commits() || step.isCheckpoint()
-                ? step.actions().containsKey(host)
-                : !step.actionsOn(host).isEmpty();
+        if (step.commits() || step.isCheckpoint()) {
+            return step.actions().containsKey(host);
+        }
+        return !step.actionsOn(host).isEmpty();
     }
 
     private static SupplementaryPlanData selectSupplement(RunBegan began, List<StepContent> steps, String host) {
