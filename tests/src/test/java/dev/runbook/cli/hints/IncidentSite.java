@@ -92,10 +92,11 @@ final class IncidentSite implements AutoCloseable {
                 "rm -rf /var/lib/runbook/* /srv/app " + USER_RUNS
                         + "; mkdir /srv/app; echo old >/srv/app/config; chown -R ops: /srv/app");
         if (job == Job.RESTORE) {
+            // A restore creates the drop-in directory. If it stayed, later restores would write fewer records.
             runOn(
                     HOSTS,
                     KILL_ETCD
-                            + "; rm -rf /var/lib/etcd/* /etc/runbook-* /etc/systemd/system/etcd.service.d/*runbook*; cp /root/etcd /etc/default/etcd; systemctl daemon-reload");
+                            + "; rm -rf /var/lib/etcd/* /etc/runbook-* /etc/systemd/system/etcd.service.d; cp /root/etcd /etc/default/etcd; systemctl daemon-reload");
             runOn(HOSTS, "systemctl start etcd");
             cluster.putKey("/registry/configmaps/default/later", "{}");
         }
