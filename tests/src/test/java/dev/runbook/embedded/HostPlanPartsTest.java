@@ -122,6 +122,17 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
     }
 
     @Test
+    void namesQuestionAndAnnouncesOmittedFinallySectionBeforeResuming() throws Exception {
+        stopAndLoseController(STOP + "{name: Ask the team, confirm: canary}", "finally: [{debug: {msg: done}}]");
+
+        var _ = find(Optional.of("a"), Optional.empty());
+
+        assertThat(messages).anyMatch(line -> line.startsWith("Hosts do not store the `finally` section"));
+        assertThat(engine.findRun(run).plan().steps().getLast().name()).isEqualTo("Ask the team");
+        assertThat(planOn("a")).content().doesNotContain("canary");
+    }
+
+    @Test
     void rollsBackHostsAndNamesStepOfControllerThatRemains() throws Exception {
         stopAndLoseController(WRITE + PAUSE + STOP);
 

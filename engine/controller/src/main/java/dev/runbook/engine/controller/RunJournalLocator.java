@@ -401,8 +401,7 @@ final class RunJournalLocator {
 
     /**
      * Refuses a stored plan with actions that nobody vouches for, or with steps that the takeover must omit.
-     * {@code --yes} does not accept them, because it is
-     * given before the actions are known.
+     * {@code --yes} does not accept them, because it is given before the actions are known.
      *
      * @return the SHA-256 of the plan if each host still has to vouch for the plan, or empty if the plan is trusted
      */
@@ -436,6 +435,10 @@ final class RunJournalLocator {
                     "Hosts do not store the actions on the controller, so this machine can neither run nor undo these steps of run "
                             + request.run() + ":");
             omitted.forEach(step -> listener.onNotice("  " + step));
+        }
+        var supplement = planned.began().call().supplementaryPlanDataOrEmpty();
+        if (!supplement.finalActions().isEmpty()) {
+            listener.onNotice("Hosts do not store the `finally` section, so this machine cannot run its steps.");
         }
         var option = "--trust-plan " + token;
         if (!unconfirmed.isEmpty()) {

@@ -111,12 +111,12 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
 
     /**
      * Returns the order and the properties of the steps and actions, without their content. A step that acts on the
-     * controller keeps its name, so that a takeover can tell the operator which steps it omits.
+     * controller or asks a question keeps its name, so that a takeover can tell the operator what it omits or asks.
      */
     static RunPlanned outline(RunPlanned planned, Set<String> storingHosts) {
         var steps = new ArrayList<RunPlan.Step>();
         for (var step : planned.plan().steps()) {
-            var name = step.type();
+            var name = step.question().isPresent() ? step.name() : step.type();
             var actions = new TreeMap<String, List<Action>>();
             for (var host : step.actions().keySet()) {
                 var own = step.actionsOn(host);
