@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** Chooses the restore that reverts a run with the fewest lost writes. */
 public record EtcdRevertPlanner(Engine engine, PreviousRun earlier, RunbookLoadRequest given, PlanListener listener) {
 
-    /** Returns the method, or empty after errors in the inputs or the inventory were reported to the listener. */
+    /** Returns how to revert the run. Returns empty after reporting errors in the inputs or the inventory. */
     public Optional<RevertPlan.Method> plan() throws UsageException {
         var run = earlier.runId();
         if (engine.store().areArtifactsRemoved(run)) {
