@@ -3,18 +3,40 @@ package dev.runbook.engine.language.playbooks;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.engine.language.inventory.InventoryHost;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
-/** Reads from hosts while a playbook is expanded. Methods throw an IllegalStateException if a host cannot be reached. */
+/**
+ * Everything that the interpreter reads, other than its sources and the results of steps. With the same answers, the
+ * interpreter makes the same calls in the same order, so a resumed run can replay them. An exception ends the
+ * interpreter and reaches the caller of {@link Interpreter}.
+ */
 public interface HostReader {
-    /** Returns the facts of Ansible's {@code setup} module without their prefix, by host. */
+
+    /** Gathers the current facts of Ansible's {@code setup} module. Returns them without their prefix, by host. */
     Map<String, Map<String, Object>> gatherFacts(List<InventoryHost> hosts);
 
     /** Runs a command that changes nothing. Returns empty if the host is simulated or the command does not succeed. */
     Optional<CommandResult> read(InventoryHost host, RunCommandAction command);
 
-    /** Returns whether the user permits the tasks that have {@code check_mode: false} to run before the run starts. */
+    /** Returns whether the user permits a forecast to run the tasks that have {@code check_mode: false}. */
     boolean allowsCommands();
+
+    /**
+     * Reads from the controller, for example a file or an environment variable.
+     *
+     * @param key describes the read
+     * @param source performs the read. A replay does not call it.
+     */
+    default List<String> readOnController(String key, Supplier<List<String>> source) {
+        return source.get();
+    }
+
+    /** Waits between two attempts or items of a task. A replay does not wait. */
+    default void pause(Duration duration) throws InterruptedException {
+        Thread.sleep(duration);
+    }
 }

@@ -1,0 +1,24 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.language.Step;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What is known before the run about the stages after the first. A forecast is shown, but never executed.
+ *
+ * @param steps the steps after the first stage. The plan of a step that depends on a result has a note with the reason,
+ *     and has no actions if its arguments are unknown.
+ * @param boundaries the ends of stages, by the number of {@code steps} before them
+ * @param hosts every host that any stage may use
+ * @param problems the warnings, and the errors that must prevent the run
+ * @param needsEscalation whether the request must be loaded again with {@link Playbooks#ESCALATION}
+ */
+public record Forecast(
+        List<Step> steps,
+        Map<Integer, Progress.Boundary> boundaries,
+        List<InventoryHost> hosts,
+        List<Problem> problems,
+        boolean needsEscalation) {}

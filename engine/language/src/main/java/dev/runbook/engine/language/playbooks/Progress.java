@@ -1,0 +1,68 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SourcePosition;
+import dev.runbook.engine.language.RunbookLoadResult;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/** The point at which the interpreter has stopped to wait for the engine. */
+public sealed interface Progress {
+
+    /**
+     * Steps to plan and execute. Only the last stage may be empty.
+     *
+     * @param number counts the stages of the run from 1
+     * @param runbook the loaded runbook with only the steps and the new warnings of this stage
+     * @param boundary the reason why another stage follows, or empty for the last stage
+     * @param isCleanup whether the stage belongs to an {@code always} section that runs during a rollback
+     * @param floor the {@link Failure#floor} that applies if a step that is not judged fails
+     * @param judgedSteps the indexes of the steps that get a verdict. Their failure must not stop the stage.
+     * @param verdicts the verdicts for the previous stage
+     * @param secrets the values of the secrets that the interpreter has named since the previous stage
+     */
+    record Stage(
+            int number,
+            RunbookLoadResult.LoadedRunbook runbook,
+            Optional<Boundary> boundary,
+            boolean isCleanup,
+            OptionalInt floor,
+            Set<Integer> judgedSteps,
+            List<Verdict> verdicts,
+            Map<String, String> secrets)
+            implements Progress {
+
+        public boolean isLast() {
+            return boundary.isEmpty();
+        }
+
+        @Override
+        public String toString() {
+            return "stage " + number;
+        }
+    }
+
+    /**
+     * The task that ends a stage.
+     *
+     * @param reason a clause such as {@code task "join" needs the result of task "create a token"}
+     */
+    record Boundary(SourcePosition position, String reason) {}
+
+    /**
+     * A failure that nothing handles. Before the first stage, it rejects the playbook.
+     *
+     * @param problems the problems that no earlier progress has reported. Empty if the engine has reported the failure.
+     * @param verdicts the verdicts for the previous stage
+     * @param floor the number of the first stage of the enclosing block with {@code always}. That stage may not exist
+     *     yet. The engine rolls back the stages from that number on, and then asks for cleanup stages until it gets the
+     *     next failure. Without a floor, the interpreter has ended, and the engine rolls back the rest.
+     */
+    record Failure(List<Problem> problems, List<Verdict> verdicts, OptionalInt floor) implements Progress {}
+
+    /** The request must be loaded again with {@link Playbooks#ESCALATION}. This replaces only the first stage. */
+    record EscalationNeeded() implements Progress {}
+}
