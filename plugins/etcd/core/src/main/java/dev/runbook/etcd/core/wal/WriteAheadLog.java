@@ -19,6 +19,9 @@ import java.util.Optional;
 public final class WriteAheadLog {
     private static final int OFFSET_BITS = 40;
 
+    /** The number of entries that are compared where two logs meet. One is too few, because an election adds an empty entry. */
+    private static final int COMPARED_ENTRIES = 100;
+
     /** A segment file. It may be truncated after its last record. */
     public record Segment(String name, MemorySegment bytes) {}
 
@@ -38,6 +41,62 @@ public final class WriteAheadLog {
         for (int number = 0; number < segments.size(); number++) {
             readSegment(number);
         }
+    }
+
+    /** Creates a log without entries that has the identity and the end of another log. */
+    private WriteAheadLog(List<Segment> segments, long firstIndex, WriteAheadLog end) {
+        this.segments = List.copyOf(segments);
+        spans.add(new Span(firstIndex));
+        memberId = end.memberId;
+        clusterId = end.clusterId;
+        committedIndex = end.committedIndex;
+        lastTerm = end.lastTerm;
+    }
+
+    /**
+     * Returns a log with only the committed entries of {@link #findSpanAfter}.
+     *
+     * @param appliedIndex an index that the member is known to have applied from these segments. The recorded commit
+     *     index lags behind it.
+     */
+    public Optional<WriteAheadLog> selectCommitted(long afterIndex, long appliedIndex) {
+        var span = findSpanAfter(afterIndex).orElse(null);
+        long committed = Math.max(committedIndex, appliedIndex);
+        if (span == null || committed < afterIndex) {
+            return Optional.empty();
+        }
+        var selected = new WriteAheadLog(segments, span.firstIndex, this);
+        selected.committedIndex = Math.min(committed, span.lastIndex());
+        selected.lastSpan().appendFrom(span, selected.committedIndex, 0);
+        return Optional.of(selected);
+    }
+
+    /**
+     * Returns the last span of this log, which must be committed, followed by the rest of the last span of another log.
+     * The logs may be those of different members. Returns empty if the spans do not meet, or differ where they meet.
+     */
+    public Optional<WriteAheadLog> continueWith(WriteAheadLog later) {
+        var head = lastSpan();
+        var tail = later.lastSpan();
+        long seam = Math.min(head.lastIndex(), tail.lastIndex());
+        long firstShared = Math.max(head.firstIndex, tail.firstIndex);
+        if (clusterId != later.clusterId || firstShared > seam + 1) {
+            return Optional.empty();
+        }
+        // A cluster that was erased repeats its IDs, terms and indexes, but each request has a unique ID.
+        for (long index = Math.max(firstShared, seam - COMPARED_ENTRIES + 1); index <= seam; index++) {
+            if (head.getTerm(index) != tail.getTerm(index) || head.getPayload(index).mismatch(tail.getPayload(index)) >= 0) {
+                return Optional.empty();
+            }
+        }
+        var all = new ArrayList<>(segments);
+        all.addAll(later.segments);
+        var joined = new WriteAheadLog(all, head.firstIndex, later);
+        joined.lastSpan().appendFrom(head, seam, 0);
+        joined.lastSpan().appendFrom(tail, tail.lastIndex(), segments.size());
+        joined.damagedEnd = later.damagedEnd;
+        joined.damage = later.damagedEnd ? later.damage : Optional.empty();
+        return Optional.of(joined);
     }
 
     private void readSegment(int number) {
@@ -193,6 +252,13 @@ public final class WriteAheadLog {
                 locations = Arrays.copyOf(locations, size + size / 2);
             }
             locations[size++] = location;
+        }
+
+        /** Continues this span with the entries of another log, whose segments start at the given position in this log. */
+        private void appendFrom(Span source, long lastIndex, long firstSegment) {
+            for (long index = lastIndex() + 1; index <= lastIndex; index++) {
+                append(source.locations[(int) (index - source.firstIndex)] + (firstSegment << OFFSET_BITS));
+            }
         }
 
         private void truncateAfter(long index) {

@@ -1,0 +1,23 @@
+package dev.runbook.etcd.cluster.archive;
+
+import dev.runbook.api.model.HostQueryResult;
+import java.util.List;
+import dev.runbook.api.action.PluginQuery;
+import dev.runbook.api.action.ShellCall;
+import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.action.SimulatedHost;
+/** Lists the archive on one host, as text for {@link HostArchive#parse}. The text is empty if there is no archive. */
+record ArchiveListingQuery(String directory) implements PluginQuery {
+    private static final ShellScript SCRIPT = ShellScript.of(ArchiveListingQuery.class, "archive.sh");
+
+    @Override
+    public ShellCall call() {
+        return SCRIPT.call("rb_list_etcd_archive", List.of(directory));
+    }
+
+    @Override
+    public HostQueryResult simulate(SimulatedHost host) {
+        // A simulated host runs no timers.
+        return new HostQueryResult.TextResult("");
+    }
+}

@@ -1,0 +1,61 @@
+package dev.runbook.etcd.cluster.archive;
+
+import java.util.ArrayList;
+import java.util.List;
+/** What one host has archived from one WAL directory. The lists are sorted, oldest first, and there is at least one mark. */
+record ArchivedLog(String host, String directory, List<ArchiveMark> marks, List<ArchivedFile.Snapshot> snapshots,
+        List<ArchivedFile.Segment> segments) {
+
+    /** Returns the consecutive segments that should hold the entries from one index to another, as far as they exist. */
+    List<ArchivedFile.Segment> selectSegments(long firstIndex, long lastIndex) {
+        long lastSequence = Long.MAX_VALUE;
+        for (var mark : marks.reversed()) {
+            if (mark.index() >= lastIndex) {
+                lastSequence = mark.sequence();
+            }
+        }
+        var selected = new ArrayList<ArchivedFile.Segment>();
+        for (var segment : segments) {
+            if (segment.firstIndex() <= firstIndex || (selected.isEmpty() && segment.firstIndex() == firstIndex + 1)) {
+                selected.clear();
+            } else if (selected.isEmpty()
+                    || segment.sequence() != selected.getLast().sequence() + 1
+                    || segment.sequence() > lastSequence
+                    // The commit of an entry may be recorded in the next segment.
+                    || selected.getLast().firstIndex() > lastIndex) {
+                break;
+            }
+            selected.add(segment);
+        }
+        return selected;
+    }
+
+    /** Returns the index up to which the marks show that this log continues the given index without a gap. */
+    long findCertainReach(long index) {
+        long reach = index;
+        for (int next = 1; next < marks.size(); next++) {
+            var before = marks.get(next - 1);
+            var after = marks.get(next);
+            if (before.index() <= reach && reach < after.index() && before.database().equals(after.database())) {
+                var needed = selectSegments(reach, after.index());
+                if (!needed.isEmpty()
+                        && needed.getLast().sequence() >= after.sequence()
+                        && needed.subList(0, needed.size() - 1).stream().allMatch(ArchivedFile.Segment::finished)) {
+                    reach = after.index();
+                }
+            }
+        }
+        return reach;
+    }
+
+    /** Returns the highest index that the member was seen to apply before it began a later segment, or 0. */
+    long findAppliedIndex(ArchivedFile.Segment segment) {
+        long applied = 0;
+        for (var mark : marks) {
+            if (mark.sequence() <= segment.sequence()) {
+                applied = mark.index();
+            }
+        }
+        return applied;
+    }
+}
