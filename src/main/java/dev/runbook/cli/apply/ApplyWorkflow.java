@@ -7,7 +7,6 @@ import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.model.SuggestedCommand.Invocation;
 import dev.runbook.api.step.RunIdentity;
-import dev.runbook.cli.apply.PlanningProgressPrinter.ProbePolicy;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryCheck;
@@ -73,7 +72,7 @@ public final class ApplyWorkflow {
             Function<ConnectionOptions, HostConnector> connectors,
             InventoryCheck inventoryCheck) {
         this.connectors = connectors;
-        this.planning = new PlanningProgressPrinter(reporting, clock, ProbePolicy.REFUSE, inventoryCheck);
+        this.planning = new PlanningProgressPrinter(reporting, clock, /* runsProbes= */ false, inventoryCheck);
         this.reporting = reporting;
         this.terminal = reporting.terminal();
         this.clock = clock;
@@ -120,10 +119,9 @@ public final class ApplyWorkflow {
             throws UsageException, IOException {
         JournalFile.warmUpSerializers();
         var engine = new Engine(store, connectors.apply(connections), clock);
-        var listener = new PlanningProgressPrinter(
-                reporting, clock, settings.yes() ? ProbePolicy.CONFIRMED : ProbePolicy.ASK, planning.inventoryCheck());
-        var operator = new TerminalOperator(engine, settings, listener);
-        new RunSequence(engine, store, clock, settings.strict(), listener, operator)
+
+        var operator = new TerminalOperator(engine, settings, planning);
+        new RunSequence(engine, store, clock, settings.strict(), planning, operator)
                 .apply(new CliHostConnector(connections).attachPasswordProviders(request), run);
         return operator.lastExitCode;
     }

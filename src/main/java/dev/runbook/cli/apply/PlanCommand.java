@@ -2,7 +2,6 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.api.step.RunIdentity;
-import dev.runbook.cli.apply.PlanningProgressPrinter.ProbePolicy;
 import dev.runbook.cli.doctor.RefusedRunDiagnosis;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
@@ -130,11 +129,7 @@ public final class PlanCommand implements Callable<Integer> {
             throws UsageException, IOException {
         var terminal = reporting.terminal();
         var hosts = new CliHostConnector(nodes.connectionOptions());
-        var view = new PlanningProgressPrinter(
-                reporting,
-                clock,
-                runProbes ? ProbePolicy.RUN_ALL : ProbePolicy.REFUSE,
-                options.target.inventoryCheck());
+        var view = new PlanningProgressPrinter(reporting, clock, runProbes, options.target.inventoryCheck());
         var result = new Engine(store, hosts, clock)
                 .plan(hosts.attachPasswordProviders(request), run, completeness.strict, view);
         if (result instanceof PlanResult.MissingInput missing

@@ -22,28 +22,17 @@ import java.util.List;
 
 /** Displays planning progress and any problems found, and records them for the report files. */
 public final class PlanningProgressPrinter implements PlanListener {
-    /** Decides which commands of an author may run during planning. */
-    public enum ProbePolicy {
-        REFUSE,
-        /** A runbook's probes run if the user confirms them at a prompt. */
-        ASK,
-        /** A runbook's probes run, because the user has passed {@code --yes}. */
-        CONFIRMED,
-        /** A runbook's probes and a playbook's tasks with {@code check_mode: false} run, for {@code --run-probes}. */
-        RUN_ALL
-    }
 
     private final ReportCollector reporting;
     private final Clock clock;
-    private final ProbePolicy probes;
+    private final boolean runsProbes;
     private final InventoryCheck inventoryCheck;
-    private boolean hasConfirmedProbes;
 
     public PlanningProgressPrinter(
-            ReportCollector reporting, Clock clock, ProbePolicy probes, InventoryCheck inventoryCheck) {
+            ReportCollector reporting, Clock clock, boolean runsProbes, InventoryCheck inventoryCheck) {
         this.reporting = reporting;
         this.clock = clock;
-        this.probes = probes;
+        this.runsProbes = runsProbes;
         this.inventoryCheck = inventoryCheck;
     }
 
@@ -53,19 +42,7 @@ public final class PlanningProgressPrinter implements PlanListener {
 
     @Override
     public boolean isProbeExecutionAllowed() {
-        return probes == ProbePolicy.RUN_ALL;
-    }
-
-    @Override
-    public boolean confirmProbes(List<String> commands) {
-        if (probes == ProbePolicy.REFUSE) {
-            return false;
-        }
-        onNotice("The plan needs the output of these probes, which the runbook declares read-only:");
-        commands.forEach(command -> onNotice("  " + command));
-        boolean isConfirmed = probes != ProbePolicy.ASK || reporting.terminal().confirm("Run these commands now?");
-        hasConfirmedProbes |= isConfirmed;
-        return isConfirmed;
+        return runsProbes;
     }
 
     /** Returns the last line of a command that has started no run. */
@@ -77,7 +54,7 @@ public final class PlanningProgressPrinter implements PlanListener {
         if (isProbeExecutionAllowed()) {
             return ", unless a command that --run-probes allowed has made a change";
         }
-        return hasConfirmedProbes ? ", unless a probe has made a change" : "";
+        return "";
     }
 
     @Override

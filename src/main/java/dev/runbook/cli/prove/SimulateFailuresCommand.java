@@ -1,7 +1,6 @@
 package dev.runbook.cli.prove;
 
 import dev.runbook.cli.apply.PlanningProgressPrinter;
-import dev.runbook.cli.apply.PlanningProgressPrinter.ProbePolicy;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.CliHostConnector;
 import dev.runbook.cli.options.BackupKeyOptions;
@@ -84,7 +83,7 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         placeholders.forEach(value -> terminal.printNote("using a placeholder for a missing input: " + value.text()));
         var nodes = new CliHostConnector(connections);
         var engine = new Engine(RunStore.forDirectory(directory.resolve("state")), nodes, clock);
-        var view = new PlanningProgressPrinter(reporting, clock, ProbePolicy.REFUSE, InventoryCheck.NONE);
+        var view = new PlanningProgressPrinter(reporting, clock, /* runsProbes= */ false, InventoryCheck.NONE);
         var complete =
                 nodes.attachPasswordProviders(withInventoriesAndValues(request, request.inventories(), placeholders));
         return view.handlePlanResult(engine.plan(complete, view), ready -> {

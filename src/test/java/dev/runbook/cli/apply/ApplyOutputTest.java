@@ -161,7 +161,6 @@ class ApplyOutputTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "{hosts: web1, probes: {p: {argv: [touch, DIR/ran]}}, steps: [debug: x]}",
                 "{hosts: web1, steps: [command: {argv: [touch, DIR/ran], read_only: true}]}",
                 "{hosts: web1, steps: [wait-for: {command: [touch, DIR/ran]}]}",
                 "{hosts: web1, steps: [debug: x], finally: [command: {argv: [touch, DIR/ran], read_only: true}]}",
@@ -174,15 +173,6 @@ class ApplyOutputTest {
 
         apply(runbook, CONFIRMED, ExitCode.DONE);
         assertThat(directory.resolve("ran")).exists();
-    }
-
-    @Test
-    void mentionsProbeThatRanBeforeRefusal() throws Exception {
-        assertThat(apply(
-                        "{hosts: web1, probes: {p: {argv: [/bin/false]}}, steps: [debug: x]}",
-                        CONFIRMED,
-                        ExitCode.PREFLIGHT))
-                .contains("Nothing was changed, unless a probe has made a change.");
     }
 
     @Test

@@ -1,19 +1,21 @@
 package dev.runbook.engine.controller;
 
+import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Sha256;
+import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
 import dev.runbook.engine.jinja.LazyMap;
-import dev.runbook.engine.language.ProbeDeclaration;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
+import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -133,14 +135,33 @@ final class HostFactGatherer {
                                         .collect(Collectors.joining("\n"))))));
     }
 
+    /** Repeats one of {@link #streamChecks}, and describes the change. Removes the secrets of the node. */
+    static Optional<String> findChange(SupplementaryPlanData.RecordedProbeResult check, Node node) {
+        // The digest was computed without masking, and a secret may happen to be a part of a fact.
+        node.setSecrets(Secrets.NONE);
+        node.setMaskedSecrets(Secrets.NONE);
+        var result = node.executeReadOnlyActionWithoutLock(check.command());
+        if (!(result instanceof ActionResult.SuccessResult success)) {
+            return Optional.of("the host facts have become unreadable ("
+                    + result.findFailure().orElseThrow().summary() + ")");
+        }
+        return Sha256.hashText(success.output().orElseThrow().stdout())
+                        .equals(check.digests().get("stdout"))
+                ? Optional.empty()
+                : Optional.of("a host fact, such as the name or an address, has changed");
+    }
+
     private static String readScript() {
         return ShellScript.of(HostFactGatherer.class, "host-facts.sh").readText();
     }
 
     private static RunCommandAction createCommand(String script) {
-        return new ProbeDeclaration.ProbeParameters(
-                        List.of("sh", "-c", script), List.of(0), Map.of(), Duration.ofSeconds(30), Optional.empty())
-                .toCommand();
+        return new RunCommandAction(
+                        List.of("sh", "-c", script),
+                        Optional.empty(),
+                        Duration.ofSeconds(30),
+                        new RunCommandAction.CommandSideEffect.NoSideEffect())
+                .withOptions(CommandOptions.of(Map.of(), List.of(0)));
     }
 
     /** Returns {@code ansible_facts} and the variables {@code ansible_NAME} of each host. */

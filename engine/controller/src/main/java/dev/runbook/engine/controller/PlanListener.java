@@ -16,20 +16,10 @@ public interface PlanListener {
     default void onNotice(String text) {}
 
     /**
-     * Returns whether planning may run a runbook's probes, and a playbook's tasks that have {@code check_mode: false},
+     * Returns whether planning may run the tasks that have {@code check_mode: false},
      * on real hosts. These are arbitrary commands, so such planning is as dangerous as a run.
      */
     default boolean isProbeExecutionAllowed() {
-        return false;
-    }
-
-    /**
-     * Returns whether the user confirms a runbook's probes, if {@link #isProbeExecutionAllowed} is false. The tasks of a
-     * playbook cannot be confirmed in this way, because they would run before the tasks above them.
-     *
-     * @param commands one line for each distinct command, with its hosts
-     */
-    default boolean confirmProbes(List<String> commands) {
         return false;
     }
 

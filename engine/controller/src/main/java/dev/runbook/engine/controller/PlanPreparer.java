@@ -7,7 +7,6 @@ import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.PrerequisiteRunbook;
-import dev.runbook.engine.language.ProbeResults;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
@@ -38,8 +37,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Loads a runbook, connects to the hosts, gathers facts, and builds the plan. Changes nothing. */
 final class PlanPreparer {
@@ -52,14 +49,6 @@ final class PlanPreparer {
     private final List<FactProvider> providers;
     private final List<PlanRule> rules;
     private final HostFactGatherer hostFacts = new HostFactGatherer();
-
-    /**
-     * Supplies the probe results that the plan depends on, so that they can be checked for changes before the plan is
-     * applied.
-     */
-    private Supplier<List<SupplementaryPlanData.RecordedProbeResult>> probeChecks = List::of;
-
-    private Supplier<List<String>> probeNotices = List::of;
 
     PlanPreparer(Engine engine, RunbookLoadRequest request, boolean strict, PlanListener listener) {
         this.engine = engine;
@@ -93,7 +82,7 @@ final class PlanPreparer {
                 yield new PlanResult.InvalidInput(all);
             }
             case RunbookLoadResult.LoadedRunbook loaded ->
-                loaded.runbook().usesHostFacts() ? addHostFactsAndPlan(loaded, run) : probeAndPlan(loaded, run);
+                loaded.runbook().usesHostFacts() ? addHostFactsAndPlan(loaded, run) : lintAndPlan(loaded, run);
         };
     }
 
@@ -115,41 +104,6 @@ final class PlanPreparer {
             }
         }
         return switch (new RunbookLoader(engine.catalog()).applyHostFacts(request, loaded, hostFacts.toVariables())) {
-            case RunbookLoadResult.LoadFailure failed -> new PlanResult.InvalidInput(failed.problems());
-            case RunbookLoadResult.LoadedRunbook expanded -> probeAndPlan(expanded, run);
-        };
-    }
-
-    /** Runs the runbook's probes, expands the runbook again with their results, and builds the plan. */
-    private PlanResult probeAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run) throws UsageException {
-        if (loaded.runbook().probes().isEmpty()) {
-            return lintAndPlan(loaded, run);
-        }
-        var probes = new ProbeRunner(loaded, run.id());
-        if (!probes.problems().isEmpty()) {
-            return new PlanResult.InvalidInput(probes.problems());
-        }
-        ProbeResults results;
-        if (probes.hosts().isEmpty() || engine.connector().isSimulated(probes.hosts())) {
-            results = probes.collectSampleResults();
-        } else if (listener.isProbeExecutionAllowed() || listener.confirmProbes(probes.describeCommands())) {
-            try (var fleet = engine.connector().open(probes.hosts())) {
-                results = probes.run(fleet);
-            }
-        } else {
-            return new PlanResult.InvalidInput(List.of(Problem.at(
-                    loaded.runbook().probes().getFirst().call().position(),
-                    "probes-not-allowed",
-                    "cannot plan this runbook without permission to run the commands of its \"probes\" section on the hosts",
-                    "review the probes. Then add --run-probes to `plan`, or confirm them when `apply` asks. Use"
-                            + " --simulate to plan with their sample output")));
-        }
-        if (!probes.problems().isEmpty()) {
-            return new PlanResult.PreflightFailure(probes.problems());
-        }
-        probeChecks = () -> probes.listProbeResultChecks(results);
-        probeNotices = () -> probes.describeMaskedResults(results);
-        return switch (new RunbookLoader(engine.catalog()).applyProbeResults(request, loaded, results)) {
             case RunbookLoadResult.LoadFailure failed -> new PlanResult.InvalidInput(failed.problems());
             case RunbookLoadResult.LoadedRunbook expanded -> lintAndPlan(expanded, run);
         };
@@ -342,7 +296,7 @@ final class PlanPreparer {
                                         plan,
                                         new SupplementaryPlanData(
                                                 finalActions,
-                                                probeChecks.get(),
+                                                List.of(),
                                                 Map.of(),
                                                 SupplementaryPlanData.NONE.plugins(),
                                                 matchedSecrets))
@@ -353,12 +307,10 @@ final class PlanPreparer {
                 }
                 var supplement = new SupplementaryPlanData(
                         finalActions,
-                        Stream.concat(hostFacts.streamChecks(), probeChecks.get().stream())
-                                .toList(),
+                        hostFacts.streamChecks().toList(),
                         RunSecrets.computeSecretChecksums(plan, secrets),
                         PluginUsage.listExternalPlugins(plan, engine.catalog()),
                         matchedSecrets);
-                probeNotices.get().forEach(listener::onNotice);
                 listener.onProblems(plan.warnings());
                 listener.onPlan(plan);
                 yield new PlanResult.PreparedPlan(
@@ -429,11 +381,7 @@ final class PlanPreparer {
     /** Returns the hosts that any step runs on, reads from or is delegated to, in inventory order. */
     private static List<InventoryHost> findTargetHosts(RunbookLoadResult.LoadedRunbook loaded) {
         var hostNames = new LinkedHashSet<>(StepRequirementCollector.findOtherHosts(loaded));
-        loaded.runbook()
-                .probes()
-                .forEach(probe -> probe.hosts()
-                        .selectHostsWithinLimit(loaded.inventory(), loaded.limit())
-                        .forEach(host -> hostNames.add(host.name())));
+
         loaded.selectedSteps().forEach(step -> loaded.selectHostsOf(step).forEach(host -> hostNames.add(host.name())));
         loaded.selectedSteps()
                 .forEach(step -> loaded.selectExecutingHosts(step).forEach(host -> hostNames.add(host.name())));

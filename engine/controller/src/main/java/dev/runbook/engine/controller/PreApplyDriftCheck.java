@@ -115,9 +115,7 @@ record PreApplyDriftCheck(Catalog catalog, PlanResult.PreparedPlan ready, Clock 
                         fleet.nodes().keySet(),
                         host -> probes.stream()
                                 .filter(probe -> probe.host().equals(host))
-                                .flatMap(probe ->
-                                        ProbeRunner.findChangedProbeResult(probe, fleet.node(host), ready.secrets())
-                                                .stream())
+                                .flatMap(probe -> HostFactGatherer.findChange(probe, fleet.node(host)).stream())
                                 .map(change -> buildStalePlanReason(host, change))
                                 .toList())
                 .values()

@@ -26,7 +26,6 @@ public record Runbook(
         List<LintRuleSuppression> suppressions,
         List<Step> steps,
         List<Path> includedFiles,
-        List<ProbeDeclaration> probes,
         List<Step> finalSteps,
         boolean usesHostFacts) {
     /** The execution strategy, with the same meaning as in Ansible. */
@@ -43,7 +42,6 @@ public record Runbook(
         suppressions = List.copyOf(suppressions);
         steps = List.copyOf(steps);
         includedFiles = List.copyOf(includedFiles);
-        probes = List.copyOf(probes);
         finalSteps = List.copyOf(finalSteps);
     }
 
@@ -63,7 +61,6 @@ public record Runbook(
                 suppressions,
                 others,
                 files,
-                probes,
                 finalSteps,
                 usesHostFacts);
     }

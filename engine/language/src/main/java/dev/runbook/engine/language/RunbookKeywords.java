@@ -44,7 +44,6 @@ public final class RunbookKeywords {
             "vars",
             "environment",
             "allow",
-            "probes",
             "steps",
             "handlers",
             "finally",

@@ -47,12 +47,6 @@ public final class RunbookLoader {
         return attempt.loaded().get();
     }
 
-    /** Expands a loaded runbook again with the results of its probes, on which conditions and loops may depend. */
-    public RunbookLoadResult applyProbeResults(
-            RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded, ProbeResults results) {
-        return expandAgain(request, loaded, loaded.inventory(), Optional.of(results));
-    }
-
     /** Expands a loaded runbook again with facts, which are given as variables by host. As in Ansible, they override the inventory. */
     public RunbookLoadResult applyHostFacts(
             RunbookLoadRequest request,
@@ -60,18 +54,11 @@ public final class RunbookLoader {
             Map<String, Map<String, YamlValue>> facts) {
         var inventory = loaded.inventory()
                 .withVariables((host, variables) -> variables.putAll(facts.getOrDefault(host, Map.of())));
-        return expandAgain(request, loaded, inventory, Optional.empty());
-    }
 
-    private RunbookLoadResult expandAgain(
-            RunbookLoadRequest request,
-            RunbookLoadResult.LoadedRunbook loaded,
-            Inventory inventory,
-            Optional<ProbeResults> results) {
         Set<Problem> found = new LinkedHashSet<>(loaded.warnings());
         var noValues = new CommandLineValues(List.of(), request.environment(), found::add);
         var read = new RunbookReader(catalog, request.environment(), noValues, inventory, loaded.limit(), found::add)
-                .reparse(request.runbook(), loaded.inputs(), results);
+                .reparse(request.runbook(), loaded.inputs());
         var problems = sortProblems(found);
         return read.isEmpty() || problems.stream().anyMatch(Problem::isError)
                 ? new RunbookLoadResult.LoadFailure(problems, Optional.empty())

@@ -12,8 +12,6 @@ import dev.runbook.engine.language.inventory.Inventory;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,13 +44,13 @@ record RunbookReader(
      */
     Optional<ParsedRunbook> read(Path path) {
         var files = new RunbookFiles(environment, problems);
-        return files.readRunbook(path).map(file -> read(file, files, this::resolveInputs, Optional.empty()));
+        return files.readRunbook(path).map(file -> read(file, files, this::resolveInputs));
     }
 
-    /** Parses a runbook a second time, with the same input values and with the results of its probes, if they have run. */
-    Optional<ParsedRunbook> reparse(Path path, Map<String, Object> inputValues, Optional<ProbeResults> results) {
+    /** Parses a runbook a second time, with the same input values. */
+    Optional<ParsedRunbook> reparse(Path path, Map<String, Object> inputValues) {
         var files = new RunbookFiles(environment, problems);
-        return files.readRunbook(path).map(file -> read(file, files, _ -> inputValues, results));
+        return files.readRunbook(path).map(file -> read(file, files, _ -> inputValues));
     }
 
     private Map<String, Object> resolveInputs(DeclaredInputs inputs) {
@@ -61,10 +59,7 @@ record RunbookReader(
     }
 
     private ParsedRunbook read(
-            RunbookFile file,
-            RunbookFiles files,
-            Function<DeclaredInputs, Map<String, Object>> values,
-            Optional<ProbeResults> probeResults) {
+            RunbookFile file, RunbookFiles files, Function<DeclaredInputs, Map<String, Object>> values) {
         var playbook = file.root().findMappingEntry(AnsibleContent.PLAYBOOK);
         if (playbook.isPresent() && file.root().entries().size() == 1) {
             var step = AnsibleContent.createStep(0, playbook.get(), Optional.empty(), StepSettings.DEFAULTS);
@@ -79,7 +74,6 @@ record RunbookReader(
                     List.of(step),
                     List.of(),
                     List.of(),
-                    List.of(),
                     false);
             return new ParsedRunbook(runbook, Map.of(), Optional.empty(), Set.of());
         }
@@ -87,9 +81,7 @@ record RunbookReader(
         var binder = new StepParameterBinder(environment, problems);
         var inputs = DeclaredInputs.read(file, files, binder, problems);
         var inputValues = values.apply(inputs);
-        var probesReader = new ProbesReader(file.root(), binder, problems);
-        var declarations = new HashMap<>(inputs.declareInputs(RunbookReader::defineInput));
-        declarations.putAll(probesReader.declareResultVariables(probeResults));
+        var declarations = inputs.declareInputs(RunbookReader::defineInput);
         Function<NameScope, InputExpressionResolver> resolvers = scope -> new InputExpressionResolver(
                 scope.createTemplateReader(problems), inputs.declarations(), inputValues, problems);
         var expander = new StepExpander(catalog, binder, files, index, limit, resolvers, problems);
@@ -98,7 +90,6 @@ record RunbookReader(
         var keys = new YamlMappingReader(file.root(), "a runbook", Optional.of(resolver), problems);
         var hosts = new HostsFieldParser(resolver, problems).read(keys);
         var variables = expander.readEnvironment(file.root(), InheritedEnvironment.NONE, names);
-        var probes = probesReader.read(resolver, hosts, variables);
         expander.expandFile(
                 file,
                 names,
@@ -123,12 +114,9 @@ record RunbookReader(
                 keys.readSuppressions(),
                 expander.steps(),
                 files.includedFiles(),
-                probes,
                 finalExpander.steps(),
                 index.usesFacts());
-        var patterns = new LinkedHashSet<>(expander.patterns());
-        probes.forEach(probe -> patterns.add(probe.hosts()));
-        return new ParsedRunbook(runbook, inputValues, hosts, patterns);
+        return new ParsedRunbook(runbook, inputValues, hosts, expander.patterns());
     }
 
     private static VariableDefinition defineInput(InputDeclaration input) {

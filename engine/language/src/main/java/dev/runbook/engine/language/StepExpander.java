@@ -33,7 +33,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Expands the blocks, loops and includes of a runbook into a flat list of steps. */
 final class StepExpander {
@@ -526,9 +525,9 @@ final class StepExpander {
     private Map<String, VariableDefinition> expandIncludedFile(
             Mapping include, Scalar reference, ExpansionContext context) {
         var file = context.file();
-        Stream.of("probes", "finally")
-                .flatMap(key -> file.root().findMappingEntry(key).stream())
-                .forEach(entry -> problems.accept(Problem.at(
+        file.root()
+                .findMappingEntry("finally")
+                .ifPresent(entry -> problems.accept(Problem.at(
                         entry.key().position(),
                         "not-supported",
                         "an included file cannot have a \"" + entry.name() + "\" section",

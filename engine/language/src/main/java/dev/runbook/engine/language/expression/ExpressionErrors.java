@@ -81,12 +81,7 @@ public final class ExpressionErrors {
         var name = path.get(1);
         var known = declarations.listNamesWithPrefix(root + ".");
         var fields = declarations.listNamesWithPrefix(root + "." + name + ".");
-        if (root.equals("probes") && known.contains(name)) {
-            return createUnknownNameProblem(
-                    position,
-                    "the name " + String.join(".", path) + " does not refer to a field of the probe's result",
-                    "use one of " + String.join(", ", fields));
-        }
+
         if (root.equals("steps") && known.contains(name)) {
             return path.size() == 2
                     ? createUnknownNameProblem(
@@ -100,13 +95,11 @@ public final class ExpressionErrors {
         }
         var summary = switch (root) {
             case "inputs" -> "unknown input \"" + name + "\"";
-            case "probes" -> "unknown probe \"" + name + "\"";
             case "steps" -> "step \"" + name + "\" does not exist or has no outputs";
             default -> "the variable " + root + " has no field \"" + name + "\"";
         };
         var ifNone = switch (root) {
             case "steps" -> "set an id on the step that has the output";
-            case "probes" -> "declare the probe in the \"probes\" section";
             case "result" -> "\"result\" is defined only in an \"until\" condition; elsewhere, use `steps.ID`";
             default -> "declare the input in the \"inputs\" section";
         };

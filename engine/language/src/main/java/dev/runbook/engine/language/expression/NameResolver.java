@@ -20,7 +20,7 @@ import java.util.Set;
  * from the inventory and is therefore checked only when the template is evaluated.
  */
 final class NameResolver {
-    private static final Set<String> NAMESPACES = Set.of("inputs", "steps", "probes", "run", "result");
+    private static final Set<String> NAMESPACES = Set.of("inputs", "steps", "run", "result");
 
     /** The variables of an inventory that have the same value on all hosts. */
     private static final Set<String> SHARED = Set.of("groups", "hostvars");
@@ -112,7 +112,7 @@ final class NameResolver {
                                 || declarations.index().hasVariable(root)));
     }
 
-    /** Recognizes {@code input.NAME}, {@code step.ID} and {@code probe.NAME}, unless the inventory has such a variable. */
+    /** Recognizes {@code input.NAME} and {@code step.ID}, unless the inventory has such a variable. */
     private boolean isMisspelledNamespace(String root, String key) {
         return NAMESPACES.contains(root + "s")
                 && declarations.listNamesWithPrefix(root + "s.").contains(key)

@@ -2,7 +2,6 @@ package dev.runbook.engine.language.schema;
 
 import dev.runbook.api.step.ValueType;
 import dev.runbook.engine.formats.text.Durations;
-import dev.runbook.engine.language.ProbeDeclaration;
 import dev.runbook.engine.language.RunbookKeywords;
 import dev.runbook.engine.language.bind.ParameterSchema;
 import dev.runbook.engine.language.bind.ParameterSchema.MapSchema;
@@ -63,10 +62,7 @@ public final class JsonSchemas {
                     .putArray("required")
                     .add(type.name());
         }
-        var probe = buildRecordSchema(ParameterSchemaFactory.ofRecord(ProbeDeclaration.ProbeParameters.class), false)
-                .withObject("/anyOf/0");
-        probe.withObject("/properties").set("hosts", createSchemaReference("hosts"));
-        definitions.set("probe", probe);
+
         return formatSchema(schema);
     }
 

@@ -1,6 +1,7 @@
 # What to write instead of each Ansible name. AnsibleEquivalents reads this table, and the documentation shows it.
 # A key is a comma-separated list of names. A value is the hint of the error message.
 PLAY:
+  probes: "run the command as a step with `read_only: true` and `register: NAME`. Later steps can use `NAME.rc` and `NAME.stdout`"
   tasks: "list all tasks under `steps`, in the order in which they run"
   vars_prompt: "declare the value under `inputs`. To ask for approval during the run, use a `confirm` step"
   pre_tasks, post_tasks, roles, import_playbook, vars_files, gather_facts, gather_subset, gather_timeout, force_handlers, max_fail_percentage, order: "only playbooks support this. Run the playbook itself, or add an `include_role` step for each role"

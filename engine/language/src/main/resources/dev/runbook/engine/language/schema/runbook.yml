@@ -30,10 +30,6 @@ properties:
   environment: {$ref: '#/$defs/step/properties/environment'}
   outputs: {description: 'Named values that an including runbook refers to as steps.<id>.<name>.', $ref: '#/$defs/namedValues'}
   allow: {$ref: '#/$defs/allow'}
-  probes:
-    description: 'Read-only commands that run before the plan is built. Their results are available as probes.<name>.code and probes.<name>.stdout.'
-    type: [object, 'null']
-    additionalProperties: {$ref: '#/$defs/probe'}
   finally:
     description: 'The command, uri and debug steps that run on the controller after the run has ended. They can use run.outcome.'
     type: array
