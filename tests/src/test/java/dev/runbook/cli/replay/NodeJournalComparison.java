@@ -38,7 +38,7 @@ public final class NodeJournalComparison {
 
     private void accept(RunEvent event) {
         switch (event) {
-            case RunEvent.RunBegan _, RunEvent.RunPlanned _ -> {}
+            case RunEvent.RunBegan _, RunEvent.RunPlanned _, RunEvent.StagePlanned _ -> {}
             case RunEvent.StepIntended step -> {
                 actions.put(step.step(), step.actions());
                 record(RUN_KEY, "begins " + step.step() + ", " + step.name() + " [" + step.type() + "]");
@@ -93,6 +93,7 @@ public final class NodeJournalComparison {
             case RunEvent.StopCause.ActionFailed action ->
                 action.host() + " could not " + action.action() + " in " + action.step();
             case RunEvent.StopCause.HostLost lost -> lost.host() + " was lost in " + lost.step();
+            case RunEvent.StopCause.TaskFailed failed -> failed.describe();
             case RunEvent.StopCause.StopRequested(var by) -> by;
         };
     }

@@ -87,6 +87,7 @@ public final class RunHistory {
                 planned = Optional.of(runPlanned);
                 runPlanned.plan().steps().forEach(this::addPendingActionRecords);
             }
+            case RunEvent.StagePlanned staged -> staged.plan().steps().forEach(this::addPendingActionRecords);
             case RunEvent.StepIntended step -> {
                 if (!plan.containsKey(step.step())) {
                     addPendingActionRecords(new RunPlan.Step(

@@ -99,6 +99,7 @@ public final class RunProgressFormatter {
             case RunEvent.StepEnded _, RunEvent.RunCommitted _, RunEvent.RunEnded _ -> List.of();
             case RunEvent.CommitBegan commit ->
                 List.of(formatStepHeading(commit.step()) + style.yellow("Commit: " + PlanFormatter.COMMIT_NOTE));
+            case RunEvent.StagePlanned _ -> List.of();
             case RunEvent.RetryBegan _ -> List.of(style.yellow("Retrying the steps after the last checkpoint."));
             case RunEvent.StepUndoBegan began ->
                 List.of(formatStepHeading(began.step())

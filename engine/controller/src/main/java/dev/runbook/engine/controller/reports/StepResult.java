@@ -109,9 +109,10 @@ public record StepResult(int index, String name, String type, SequencedMap<Strin
 
     private static Optional<FailedAction> findConnectionLoss(String host, int step, List<RunEvent> run) {
         return run.stream()
-                .filter(event -> event instanceof RunEvent.RollbackBegan(var _, RunEvent.StopCause.HostLost lost, var _)
-                        && lost.host().equals(host)
-                        && lost.step() == step)
+                .filter(event ->
+                        event instanceof RunEvent.RollbackBegan(var _, RunEvent.StopCause.HostLost lost, var _, var _)
+                                && lost.host().equals(host)
+                                && lost.step() == step)
                 .map(event -> ((RunEvent.StopCause.HostLost) ((RunEvent.RollbackBegan) event).cause()).reason())
                 .map(reason -> new FailedAction("reach the host", OperationFailure.of(reason)))
                 .findFirst();

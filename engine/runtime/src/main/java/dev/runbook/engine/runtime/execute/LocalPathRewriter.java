@@ -32,12 +32,9 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
         return switch (event) {
             case RunEvent.RunPlanned planned ->
                 new RunEvent.RunPlanned(
-                        planned.at(),
-                        new RunPlan(planned.plan().steps().stream()
-                                .map(this::rewriteLocalPaths)
-                                .toList()),
-                        planned.review(),
-                        planned.missing());
+                        planned.at(), rewriteLocalPaths(planned.plan()), planned.review(), planned.missing());
+            case RunEvent.StagePlanned staged ->
+                new RunEvent.StagePlanned(staged.at(), rewriteLocalPaths(staged.plan()), staged.review());
             case RunEvent.StepIntended intended ->
                 new RunEvent.StepIntended(
                         intended.at(),
@@ -48,6 +45,10 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
                         rewriteLocalPaths(intended.actions()));
             case RunEvent other -> other;
         };
+    }
+
+    private RunPlan rewriteLocalPaths(RunPlan plan) {
+        return plan.withSteps(plan.steps().stream().map(this::rewriteLocalPaths).toList());
     }
 
     private RunPlan.Step rewriteLocalPaths(RunPlan.Step step) {

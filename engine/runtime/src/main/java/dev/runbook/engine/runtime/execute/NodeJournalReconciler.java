@@ -113,16 +113,7 @@ final class NodeJournalReconciler {
             }
             return adopted;
         });
-        return journal.records().isEmpty()
-                ? state
-                : new RunState(
-                        state.phase(),
-                        steps,
-                        state.finished(),
-                        state.plan(),
-                        state.cause(),
-                        state.attempt(),
-                        state.rollbackScope());
+        return journal.records().isEmpty() ? state : state.withSteps(steps);
     }
 
     private static boolean hasRunChangedHost(RunState state, String host) {

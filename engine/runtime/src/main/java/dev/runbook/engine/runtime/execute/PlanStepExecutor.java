@@ -522,6 +522,8 @@ final class PlanStepExecutor {
             case StopCause.HostLost lost ->
                 new RunOutcome.UnresolvedAction(
                         host, step.name(), "reach the host", OperationFailure.of(lost.reason()));
+            case StopCause.TaskFailed failed ->
+                new RunOutcome.UnresolvedAction(host, step.name(), "continue", OperationFailure.of(failed.reason()));
             case StopCause.StopRequested requested ->
                 new RunOutcome.UnresolvedAction(host, step.name(), "continue", OperationFailure.of(requested.by()));
         };

@@ -228,7 +228,8 @@ final class ReconstructedJournal {
                     at,
                     new StopCause.StopRequested(
                             "an earlier controller started the rollback, according to the journals on the hosts"),
-                    stop.map(_ -> new RollbackScope(stop, List.of(), List.of()))));
+                    stop.map(_ -> new RollbackScope(stop, List.of(), List.of())),
+                    Optional.empty()));
             startedSteps.reversed().stream()
                     .filter(step -> !step.commits())
                     .takeWhile(step -> !step.isCheckpoint() && step.index() > stop.orElse(-1))

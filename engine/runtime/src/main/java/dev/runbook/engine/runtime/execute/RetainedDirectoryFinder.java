@@ -23,6 +23,8 @@ public final class RetainedDirectoryFinder {
                 began.hosts().forEach(host -> retained.putIfAbsent(host, new TreeSet<>()));
             } else if (event instanceof RunEvent.RunPlanned planned) {
                 planned.plan().steps().forEach(step -> collectDirectories(retained, findRunId(events), step));
+            } else if (event instanceof RunEvent.StagePlanned staged) {
+                staged.plan().steps().forEach(step -> collectDirectories(retained, findRunId(events), step));
             }
         }
         var outermost = new TreeMap<String, List<String>>();

@@ -75,7 +75,14 @@ public final class RevertScheduler {
         var steps = new TreeMap<>(state.steps());
         steps.values().removeIf(step -> step.roles().contains(StepExecutionRole.CHECKPOINT));
         DeferredRestartSelector.listStepsToUndo(new RunState(
-                        state.phase(), steps, Set.of(), state.plan(), Optional.empty(), 1, Optional.empty()))
+                        state.phase(),
+                        steps,
+                        Set.of(),
+                        state.plan(),
+                        Optional.empty(),
+                        1,
+                        Optional.empty(),
+                        Optional.empty()))
                 .headMap(lastKept, true)
                 .forEach(this::addStep);
         repeatRestartsAcrossCheckpoints();

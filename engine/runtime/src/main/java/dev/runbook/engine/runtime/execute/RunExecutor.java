@@ -32,6 +32,7 @@ public final class RunExecutor {
     private final NodeLockRequest claim;
     private final RunLockManager locks;
     private final ConfirmationPrompter operator;
+    private StageSource source = StageSource.NONE;
     private boolean superseded;
 
     /** Whether the user asked to end the run. If so, the run ends instead of pausing at its last checkpoint. */
@@ -114,9 +115,24 @@ public final class RunExecutor {
         }
     }
 
-    /** Locks every host, verifies that the plan is still valid, and then executes the steps in order. */
+    /** Sets the source of further stages. Without one, a run can only finish its last stage or roll back. */
+    public void setStageSource(StageSource source) {
+        this.source = source;
+    }
+
+    /** Executes a plan of one stage, like {@link #applyStages}. */
     public RunOutcome applyPlan(Plan plan, RunEvent.RunInvocation call, PlanValidityCheck finalCheck) {
-        return runUnlessLockIsLost(() -> startRun(plan, call, finalCheck));
+        return applyStages(StageSource.NextStage.only(plan), call, finalCheck);
+    }
+
+    /**
+     * Locks every host, verifies that the plan is still valid, and then executes the stages in order.
+     *
+     * @param first the first stage, whose facts must name every host that any stage may use
+     */
+    public RunOutcome applyStages(
+            StageSource.NextStage first, RunEvent.RunInvocation call, PlanValidityCheck finalCheck) {
+        return runUnlessLockIsLost(() -> startRun(first, call, finalCheck));
     }
 
     /**
@@ -147,7 +163,9 @@ public final class RunExecutor {
                 "this machine", "journal", "write the journal", OperationFailure.of(reason))));
     }
 
-    private RunOutcome startRun(Plan plan, RunEvent.RunInvocation call, PlanValidityCheck finalCheck) {
+    private RunOutcome startRun(
+            StageSource.NextStage first, RunEvent.RunInvocation call, PlanValidityCheck finalCheck) {
+        var plan = first.plan();
         var began = new RunEvent.RunBegan(
                 clock.instant(),
                 claim.run(),
@@ -473,7 +491,8 @@ public final class RunExecutor {
         var began = new RunEvent.RollbackBegan(
                 clock.instant(),
                 cause,
-                new RollbackScopeFinder(fleet, log.state(), claim.run(), cause, wasCancelled).findScope());
+                new RollbackScopeFinder(fleet, log.state(), claim.run(), cause, wasCancelled).findScope(),
+                Optional.empty());
         var denied = log.state().phase() == RunState.RunPhase.BACKWARD
                 ? Optional.<String>empty()
                 : new RollbackPrecheck(fleet).findRollbackBlocker(log.state().applyEvent(began));

@@ -236,7 +236,8 @@ public final class RunOwnershipTransfer {
             new RollbackScopeFinder(fleet, JournalFile.replayEvents(events), run, cause, /* wasCancelled= */ false)
                     .findScope()
                     .filter(scope -> scope.stopStep().equals(state.findStoppingCommand()))
-                    .ifPresent(scope -> events.add(new RunEvent.RollbackBegan(since, cause, Optional.of(scope))));
+                    .ifPresent(scope ->
+                            events.add(new RunEvent.RollbackBegan(since, cause, Optional.of(scope), state.pass())));
         }
         end.ifPresent(events::add);
         events.add(createResumeEvent(storedPlan.began(), claim, clock));

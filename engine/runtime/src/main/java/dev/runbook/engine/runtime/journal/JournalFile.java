@@ -125,7 +125,7 @@ public final class JournalFile implements RunJournal, AutoCloseable {
                             ActionResult.UnknownOutcomeResult _,
                             ActionResult.NotStartedResult _ -> false;
                 };
-            case RunEvent.UndoEnded _ -> false;
+            case RunEvent.UndoEnded _, RunEvent.StagePlanned _ -> false;
             case RunEvent.RunBegan _,
                     RunEvent.RunPlanned _,
                     RunEvent.StepIntended _,

@@ -133,7 +133,7 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
                             prompt.limit()));
             steps.add(step.withContent(name, actions, question));
         }
-        return new RunPlanned(planned.at(), new RunPlan(steps), Optional.empty());
+        return new RunPlanned(planned.at(), planned.plan().withSteps(steps), Optional.empty());
     }
 
     /** Adds parts to the outline of a start event. */
@@ -177,6 +177,6 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
                         .sorted(Comparator.comparingInt(FileEdit::step))
                         .toList(),
                 List.of());
-        return new RunPlanned(outline.at(), new RunPlan(steps), Optional.of(review), Optional.of(missing));
+        return new RunPlanned(outline.at(), outline.plan().withSteps(steps), Optional.of(review), Optional.of(missing));
     }
 }

@@ -21,7 +21,7 @@ public sealed interface RunEvent {
      * The journal format that this version reads and writes. Increment it when a stored name is removed or changes its
      * meaning. The first record has the number in its {@code format} field.
      */
-    int FORMAT = 4;
+    int FORMAT = 5;
 
     Instant at();
 
@@ -166,7 +166,8 @@ public sealed interface RunEvent {
     }
 
     /**
-     * Records the plan, so that another process can resume the run.
+     * Records the first stage of the plan, so that another process can resume the run. After a takeover, the plan has
+     * all stages that the hosts have stored.
      *
      * @param missing present if the plan was read from the hosts
      */
@@ -177,6 +178,14 @@ public sealed interface RunEvent {
             this(at, plan, review, Optional.empty());
         }
     }
+
+    /**
+     * Records a further stage, after the hosts have stored it. Synced to disk with the start of its first step.
+     *
+     * @param plan only the new stage and its steps
+     */
+    @StoredName("stage.planned")
+    record StagePlanned(Instant at, RunPlan plan, Optional<PlanReview> review) implements RunEvent {}
 
     /**
      * The parts of a plan that a takeover could not read.
@@ -272,11 +281,13 @@ public sealed interface RunEvent {
      * Records the start of a rollback after an action failed or the user requested it.
      *
      * @param scope present if a command without an undo has started since the last checkpoint
+     * @param pass present if the plan lacks its last stage. The event is then repeated for each pass.
      */
     @StoredName("rollback.began")
-    record RollbackBegan(Instant at, StopCause cause, Optional<RollbackScope> scope) implements RunEvent {
+    record RollbackBegan(Instant at, StopCause cause, Optional<RollbackScope> scope, Optional<RollbackPass> pass)
+            implements RunEvent {
         public RollbackBegan(Instant at, StopCause cause) {
-            this(at, cause, Optional.empty());
+            this(at, cause, Optional.empty(), Optional.empty());
         }
     }
 
@@ -310,6 +321,19 @@ public sealed interface RunEvent {
         @StoredName("cause.action-failed")
         record ActionFailed(int step, String stepName, String host, String action, OperationFailure failure)
                 implements StopCause {}
+
+        /**
+         * A task has failed without a failed action, as when it cannot be evaluated or planned.
+         *
+         * @param host empty if the failure does not belong to one host
+         */
+        @StoredName("cause.task-failed")
+        record TaskFailed(String task, Optional<String> host, String reason) implements StopCause {
+            public String describe() {
+                return "task \"" + task + "\" failed"
+                        + host.map(name -> " on " + name).orElse("") + ": " + reason;
+            }
+        }
 
         /** A host was unreachable during a step. */
         @StoredName("cause.host-lost")

@@ -15,10 +15,74 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** The complete plan of a run. It contains everything that another process needs to resume the run. */
-public record RunPlan(List<Step> steps) {
+/**
+ * The plan of a run as far as it is known, or some consecutive stages of that plan. It contains everything that another
+ * process needs to execute and undo its steps.
+ *
+ * @param stages at least one stage, in order
+ */
+public record RunPlan(List<Step> steps, List<Stage> stages) {
+    /** The role of a step whose failure the interpreter judges. The step finishes even if its actions fail. */
+    public static final StepExecutionRole JUDGED = new StepExecutionRole("JUDGED");
+
+    /** The role of a step that runs between two passes of a rollback. */
+    public static final StepExecutionRole CLEANUP = new StepExecutionRole("CLEANUP");
+
+    /** Creates a plan of one stage. */
+    public RunPlan(List<Step> steps) {
+        this(steps, List.of(new Stage(0, StageKind.LAST, false, List.of(), 0)));
+    }
+
     public RunPlan {
         steps = List.copyOf(steps);
+        stages = List.copyOf(stages);
+    }
+
+    /**
+     * Consecutive steps that were planned together.
+     *
+     * @param firstStep the number of steps in the earlier stages
+     * @param insideAlways whether a failure in this stage leaves tasks of an {@code always} section to run
+     * @param verdicts the verdicts for steps of earlier stages
+     * @param resultsLength how much of the controller's results file the interpreter had used at this point
+     */
+    public record Stage(
+            int firstStep, StageKind kind, boolean insideAlways, List<StepVerdict> verdicts, long resultsLength) {
+        public Stage {
+            verdicts = List.copyOf(verdicts);
+        }
+    }
+
+    public enum StageKind {
+        /** Another stage must follow before the run can succeed. */
+        INTERMEDIATE,
+        LAST,
+        /** The stage runs tasks of {@code always} between two passes of a rollback. */
+        CLEANUP
+    }
+
+    /** Returns whether the plan has its last stage. */
+    public boolean hasLastStage() {
+        return stages.getLast().kind() == StageKind.LAST;
+    }
+
+    /** Returns the steps of the newest stage. */
+    public List<Step> listNewestSteps() {
+        return steps.subList(stages.getLast().firstStep() - stages.getFirst().firstStep(), steps.size());
+    }
+
+    /** Returns this plan, followed by further stages. */
+    public RunPlan append(RunPlan later) {
+        var allSteps = new ArrayList<>(steps);
+        allSteps.addAll(later.steps);
+        var allStages = new ArrayList<>(stages);
+        allStages.addAll(later.stages);
+        return new RunPlan(allSteps, allStages);
+    }
+
+    /** Returns a copy in which the same steps have other content. */
+    public RunPlan withSteps(List<Step> replacements) {
+        return new RunPlan(replacements, stages);
     }
 
     /** Names the steps of the controller that a takeover can neither run nor undo, as in "step 2 (Pause GitOps)". */

@@ -4,8 +4,11 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.plan.HandlerTrigger;
 import dev.runbook.engine.runtime.plan.HostPlan;
-import java.util.Collections;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -25,6 +28,7 @@ import java.util.stream.IntStream;
  * @param attempt identifies the current attempt. It starts at 1 and increases when the run is retried from a
  *     checkpoint.
  * @param rollbackScope present if a rollback has begun after a command without an undo
+ * @param pass the current pass, if a rollback has begun before the last stage
  */
 public record RunState(
         RunPhase phase,
@@ -33,7 +37,8 @@ public record RunState(
         Optional<RunPlan> plan,
         Optional<StopCause> cause,
         long attempt,
-        Optional<RollbackScope> rollbackScope) {
+        Optional<RollbackScope> rollbackScope,
+        Optional<RollbackPass> pass) {
     /** The phase of a run. A run is not considered committed until every host has the commit record. */
     public enum RunPhase {
         NEW,
@@ -78,24 +83,32 @@ public record RunState(
     }
 
     public RunState {
-        steps = Collections.unmodifiableSortedMap(new TreeMap<>(steps));
-        finished = Set.copyOf(finished);
+        steps = StepMap.of(steps);
+        finished = StepSet.of(finished);
     }
 
     public static RunState initial() {
-        return new RunState(RunPhase.NEW, Map.of(), Set.of(), Optional.empty(), Optional.empty(), 1, Optional.empty());
+        return new RunState(
+                RunPhase.NEW,
+                Map.of(),
+                Set.of(),
+                Optional.empty(),
+                Optional.empty(),
+                1,
+                Optional.empty(),
+                Optional.empty());
     }
 
     public RunState applyEvent(RunEvent event) {
         return switch (event) {
             case RunEvent.RunBegan _ -> phase == RunPhase.NEW ? withPhase(RunPhase.FORWARD) : this;
-            case RunEvent.RunPlanned planned ->
-                new RunState(phase, steps, finished, Optional.of(planned.plan()), cause, attempt, rollbackScope);
+            case RunEvent.RunPlanned planned -> withPlan(planned.plan());
+            case RunEvent.StagePlanned staged -> withPlan(plan.orElseThrow().append(staged.plan()));
             case RunEvent.StepIntended intended -> withStepStarted(intended);
             case RunEvent.StepsReleased released -> withStepRangeStarted(released);
             case RunEvent.StepsWithdrawn withdrawn -> {
                 var remaining = new TreeMap<>(steps).headMap(withdrawn.first());
-                yield new RunState(phase, remaining, finished, plan, cause, attempt, rollbackScope);
+                yield new RunState(phase, remaining, finished, plan, cause, attempt, rollbackScope, pass);
             }
             case RunEvent.StepResumed resumed ->
                 withStep(resumed.step(), step -> step.withActionsResumed(resumed.actions()))
@@ -120,7 +133,8 @@ public record RunState(
                         plan,
                         Optional.of(rollback.cause()),
                         attempt,
-                        rollback.scope());
+                        rollback.scope(),
+                        rollback.pass().map(this::addEarlierVerdicts));
             case RunEvent.StepUndoBegan began -> withStep(began.step(), step -> step.withUndoStarted(began.hosts()));
             case RunEvent.UndoEnded ended ->
                 withStep(ended.step(), step -> step.withUndoResult(ended.host(), ended.index(), ended.result()))
@@ -199,13 +213,54 @@ public record RunState(
         return new TreeMap<>(steps).headMap(findLastKeptStep().orElse(-1), true);
     }
 
+    /** Returns how much of the results file the interpreter had used for its last answer that the journal records. */
+    public long resultsLength() {
+        if (pass.isPresent() && !isInCleanupStage()) {
+            return pass.get().resultsLength();
+        }
+        return plan.map(known -> known.stages().getLast().resultsLength()).orElse(0L);
+    }
+
+    /** Returns whether a cleanup stage has been planned since the current pass of the rollback began. */
+    public boolean isInCleanupStage() {
+        return pass.isPresent()
+                && plan.orElseThrow().stages().size() > pass.get().stageCount();
+    }
+
+    /** Returns the newest verdict for each step and host that has one, by step index and host. */
+    public Map<Integer, Map<String, StepVerdict>> collectVerdicts() {
+        var all = new ArrayList<StepVerdict>();
+        plan.ifPresent(known -> known.stages().forEach(stage -> all.addAll(stage.verdicts())));
+        pass.ifPresent(current -> all.addAll(current.verdicts()));
+        var newest = new HashMap<Integer, Map<String, StepVerdict>>();
+        for (var verdict : all) {
+            newest.computeIfAbsent(verdict.step(), _ -> new HashMap<>()).put(verdict.host(), verdict);
+        }
+        return newest;
+    }
+
+    private RollbackPass addEarlierVerdicts(RollbackPass next) {
+        var verdicts = new LinkedHashSet<>(pass.map(RollbackPass::verdicts).orElse(List.of()));
+        verdicts.addAll(next.verdicts());
+        return new RollbackPass(
+                next.floor(), next.stageCount(), next.resultsLength(), List.copyOf(verdicts), next.problems());
+    }
+
+    public RunState withSteps(Map<Integer, StepState> next) {
+        return new RunState(phase, next, finished, plan, cause, attempt, rollbackScope, pass);
+    }
+
+    private RunState withPlan(RunPlan next) {
+        return new RunState(phase, steps, finished, Optional.of(next), cause, attempt, rollbackScope, pass);
+    }
+
     private RunState withUndoNote(RunEvent.UndoEnded ended) {
         if (rollbackScope.isPresent()
                 && ended.result() instanceof ActionResult.SuccessResult success
                 && success.note().isPresent()) {
             var scope =
                     rollbackScope.get().withNote(ended.host(), success.note().get());
-            return new RunState(phase, steps, finished, plan, cause, attempt, Optional.of(scope));
+            return new RunState(phase, steps, finished, plan, cause, attempt, Optional.of(scope), pass);
         }
         return this;
     }
@@ -213,26 +268,28 @@ public record RunState(
     private RunState toPausedState() {
         var stillFinished = new HashSet<>(finished);
         stillFinished.retainAll(keptSteps().keySet());
-        return new RunState(RunPhase.PAUSED, steps, stillFinished, plan, cause, attempt, rollbackScope);
+        return new RunState(RunPhase.PAUSED, steps, stillFinished, plan, cause, attempt, rollbackScope, pass);
     }
 
     private RunState toRetryState(long nextAttempt) {
         return new RunState(
-                RunPhase.FORWARD, keptSteps(), finished, plan, Optional.empty(), nextAttempt, Optional.empty());
+                RunPhase.FORWARD,
+                keptSteps(),
+                finished,
+                plan,
+                Optional.empty(),
+                nextAttempt,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private RunState withPhase(RunPhase next) {
-        return new RunState(next, steps, finished, plan, cause, attempt, rollbackScope);
+        return new RunState(next, steps, finished, plan, cause, attempt, rollbackScope, pass);
     }
 
     private RunState withStepFinished(int step, boolean isFinished) {
-        var next = new HashSet<>(finished);
-        if (isFinished) {
-            next.add(step);
-        } else {
-            next.remove(step);
-        }
-        return new RunState(phase, steps, next, plan, cause, attempt, rollbackScope);
+        var next = StepSet.of(finished).with(step, isFinished);
+        return new RunState(phase, steps, next, plan, cause, attempt, rollbackScope, pass);
     }
 
     private RunState withStepStarted(RunEvent.StepIntended intended) {
@@ -240,18 +297,14 @@ public record RunState(
     }
 
     private RunState withStep(int step, StepState state) {
-        var next = new TreeMap<>(steps);
-        next.put(step, state);
-        return new RunState(phase, next, finished, plan, cause, attempt, rollbackScope);
+        return withSteps(StepMap.of(steps).with(step, state));
     }
 
     /** Marks all steps in the event's range as started, because any host may have started any of them. */
     private RunState withStepRangeStarted(RunEvent.StepsReleased released) {
         var next = this;
-        for (var step : plan.orElseThrow().steps()) {
-            if (released.first() <= step.index() && step.index() <= released.last()) {
-                next = next.withStepStarted(step.toWriteAheadEvent(released.at()));
-            }
+        for (var step : plan.orElseThrow().steps().subList(released.first(), released.last() + 1)) {
+            next = next.withStepStarted(step.toWriteAheadEvent(released.at()));
         }
         return next;
     }

@@ -47,6 +47,8 @@ public final class RunJsonOutputMapper {
                                         step.commits(),
                                         toHostActions(step.actions())))
                                 .toList());
+            case RunEvent.StagePlanned staged ->
+                of(new RunEvent.RunPlanned(staged.at(), staged.plan(), staged.review()));
             case RunEvent.StepIntended step ->
                 new RunEventJsonOutput.StepBegan(
                         step.at(), step.step() + 1, step.name(), step.type(), toHostActions(step.actions()));
@@ -235,6 +237,14 @@ public final class RunJsonOutputMapper {
                         Optional.of(lost.host()),
                         Optional.empty(),
                         JsonOutputMapper.of(OperationFailure.of(lost.reason())));
+            case RunEvent.StopCause.TaskFailed failed ->
+                new RunEventJsonOutput.FailureCause(
+                        JsonOutputEnums.CauseKind.ACTION_FAILED,
+                        OptionalInt.empty(),
+                        Optional.of(failed.task()),
+                        failed.host(),
+                        Optional.empty(),
+                        JsonOutputMapper.of(OperationFailure.of(failed.reason())));
             case RunEvent.StopCause.StopRequested(var by) ->
                 new RunEventJsonOutput.FailureCause(
                         JsonOutputEnums.CauseKind.REQUESTED,

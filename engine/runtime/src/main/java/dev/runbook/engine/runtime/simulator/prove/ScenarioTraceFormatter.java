@@ -88,6 +88,7 @@ final class ScenarioTraceFormatter {
             case StopCause.HostLost lost ->
                 "the connection to " + lost.host() + " was lost in step " + (lost.step() + 1) + " (" + lost.stepName()
                         + ")";
+            case StopCause.TaskFailed failed -> failed.describe();
             case StopCause.StopRequested requested -> requested.by();
         };
     }

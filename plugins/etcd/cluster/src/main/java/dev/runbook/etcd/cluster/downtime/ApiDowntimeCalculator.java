@@ -98,6 +98,13 @@ public final class ApiDowntimeCalculator implements DowntimeTracker {
                 probedHosts = planned.plan().steps().stream()
                         .flatMap(step -> ApiDowntimePhase.findHostsWithApiProbe(step.actions()).stream())
                         .collect(Collectors.toSet());
+            case RunEvent.StagePlanned staged -> {
+                var hosts = new HashSet<>(probedHosts);
+                staged.plan()
+                        .steps()
+                        .forEach(step -> hosts.addAll(ApiDowntimePhase.findHostsWithApiProbe(step.actions())));
+                probedHosts = hosts;
+            }
             case RunEvent.StepEnded step ->
                 stopStep.filter(begin -> begin.step() == step.step())
                         .ifPresent(begin -> markDowntimeStarted(begin.at()));
