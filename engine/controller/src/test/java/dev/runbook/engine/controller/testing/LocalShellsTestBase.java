@@ -123,7 +123,7 @@ public abstract class LocalShellsTestBase {
         if (unreachableHosts.contains(host)) {
             throw new NodeUnreachableException("the host is down", "start the host");
         }
-        return new CountingTransport(new LocalTransport(), scripts);
+        return new CountingTransport(host, new LocalTransport(), scripts);
     }
 
     protected static OperationFailure getFailure(RunResult result) {

@@ -1,0 +1,162 @@
+package dev.runbook.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.AnsibleBinary;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * Compares the commands that generated playbooks run on three hosts with those that ansible-core runs. The property
+ * {@code traces} sets the number of playbooks, and {@code seed} the seed of the first.
+ */
+@Tag("slow")
+@ResourceLock(ControlPlanes.NO_FLEET)
+class TraceDifferentialTest extends LocalShellsTestBase {
+    /** Ansible takes longer to start than to run a playbook, so one process gets this many. */
+    private static final int BATCH_SIZE = 20;
+
+    private static final Pattern FAILED_HOST = Pattern.compile("(?m)^(\\w) +: ok=.* failed=[1-9]");
+
+    /** What Ansible has done: the log of each host, and the hosts with a failure that nothing has handled. */
+    private record Trace(Map<String, List<String>> logs, List<String> failedHosts) {}
+
+    @Test
+    void runsTheSameCommandsWithTheSameValuesOnEveryHost() throws Exception {
+        writeInventory();
+        long first = Long.getLong("seed", 1);
+        var playbooks = new ArrayList<Path>();
+        for (int number = 0; number < Integer.getInteger("traces", 5); number++) {
+            playbooks.add(writePlaybook(first + number));
+        }
+        var different = new ArrayList<Path>();
+        int done = 0;
+        int failing = 0;
+        while (done < playbooks.size()) {
+            for (var expected : runAnsible(playbooks.subList(done, Math.min(playbooks.size(), done + BATCH_SIZE)))) {
+                var playbook = playbooks.get(done++);
+                failing += expected.failedHosts().isEmpty() ? 0 : 1;
+                try {
+                    compare(playbook, expected);
+                } catch (AssertionError e) {
+                    different.add(playbook.getFileName());
+                    System.out.printf(
+                            "seed %s differs:%n%s%s%n%s%n",
+                            playbook.getFileName(),
+                            Files.readString(playbook.resolve("site.yml")),
+                            expected,
+                            e.getMessage());
+                }
+            }
+            System.out.printf("%d playbooks, %d with an unhandled failure, different: %s%n", done, failing, different);
+        }
+        assertThat(different).as("seeds with another trace").isEmpty();
+    }
+
+    private void compare(Path playbook, Trace expected) throws Exception {
+        problems.clear();
+        RunOutcome outcome;
+        try (var plan = prepare(Files.readString(playbook.resolve("site.yml")))) {
+            assertThat(takeLogs(playbook).values()).as("logs after planning").allMatch(List::isEmpty);
+            outcome = engine.apply(plan, listener).outcome();
+        }
+        var logs = takeLogs(playbook);
+        if (expected.failedHosts().isEmpty()) {
+            assertThat(logs).as("%s", outcome).isEqualTo(expected.logs());
+            assertThat(outcome).isInstanceOf(RunOutcome.SuccessOutcome.class);
+            return;
+        }
+        assertThat(outcome)
+                .isInstanceOfAny(RunOutcome.RolledBackOutcome.class, RunOutcome.StoppedAtCheckpointOutcome.class);
+        // Ansible continues on the other hosts. Here, they stop too, and only run their "always" sections.
+        for (var host : TraceGenerator.HOSTS) {
+            assertThat(dropCommonPrefix(
+                            logs.getOrDefault(host, List.of()), expected.logs().getOrDefault(host, List.of())))
+                    .as("commands of %s after the failure, in %s", host, logs)
+                    .allMatch(line -> line.startsWith(TraceGenerator.ALWAYS));
+        }
+        assertThat(expected.failedHosts())
+                .as("the host that failed first has run all of its commands, in %s", logs)
+                .anyMatch(host -> listCommands(logs, host).equals(listCommands(expected.logs(), host)));
+    }
+
+    private static List<String> dropCommonPrefix(List<String> actual, List<String> expected) {
+        int common = 0;
+        while (common < Math.min(actual.size(), expected.size())
+                && actual.get(common).equals(expected.get(common))) {
+            common++;
+        }
+        return actual.subList(common, actual.size());
+    }
+
+    /** Leaves out the values, which an {@code always} section may take from a host that only Ansible has continued. */
+    private static List<String> listCommands(Map<String, List<String>> logs, String host) {
+        return logs.getOrDefault(host, List.of()).stream()
+                .map(line -> line.substring(0, line.indexOf(" with")))
+                .toList();
+    }
+
+    private void writeInventory() throws IOException {
+        var inventory = new StringBuilder("all:\n  vars: {ansible_connection: local}\n  hosts:\n");
+        for (var host : TraceGenerator.HOSTS) {
+            inventory.append("    %1$s: {ansible_python_interpreter: /usr/bin/env TEST_HOST=%1$s /usr/bin/python3}\n"
+                    .formatted(host));
+        }
+        Files.writeString(directory.resolve("inventory.yml"), inventory);
+    }
+
+    private Path writePlaybook(long seed) throws IOException {
+        var playbook = Files.createDirectory(directory.resolve(Long.toString(seed)));
+        for (var file : TraceGenerator.generate(seed).entrySet()) {
+            Files.writeString(playbook.resolve(file.getKey()), file.getValue().replace("DIR", playbook.toString()));
+        }
+        for (var host : TraceGenerator.HOSTS) {
+            Files.createFile(playbook.resolve(host + ".log"));
+        }
+        return playbook;
+    }
+
+    /** Returns the log of each host, and empties the files. */
+    private static Map<String, List<String>> takeLogs(Path playbook) throws IOException {
+        var logs = new TreeMap<String, List<String>>();
+        for (var host : TraceGenerator.HOSTS) {
+            var file = playbook.resolve(host + ".log");
+            logs.put(host, Files.readAllLines(file));
+            Files.writeString(file, "");
+        }
+        return logs;
+    }
+
+    /** Returns a trace for each playbook up to the first that fails, after which Ansible stops. */
+    private List<Trace> runAnsible(List<Path> playbooks) throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of(AnsibleBinary.find(), "-i", directory + "/inventory.yml"));
+        playbooks.forEach(playbook -> command.add(playbook + "/site.yml"));
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment()
+                .putAll(Map.of("LC_ALL", "C.UTF-8", "ANSIBLE_HOME", directory + "/ansible", "ANSIBLE_PIPELINING", "1"));
+        var process = builder.start();
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as("%s", output).isIn(0, 2);
+        var recaps = output.split("PLAY RECAP", -1);
+        var traces = new ArrayList<Trace>();
+        for (int number = 1; number < recaps.length; number++) {
+            var failed = FAILED_HOST.matcher(recaps[number]).results().map(match -> match.group(1));
+            traces.add(new Trace(takeLogs(playbooks.get(number - 1)), failed.toList()));
+        }
+        assertThat(traces).as("%s", output).isNotEmpty();
+        return traces;
+    }
+}
