@@ -130,7 +130,7 @@ class TamperedTakeoverTest {
     void doesNotSkipStepThatHostHasUndoneAcrossCheckpoint() throws IOException {
         applyUntilKilled(CHECKPOINT, UNDOABLE_STEP_ON_B, CHECKPOINT, KILL_CONTROLLER);
         // This record claims that the undo of the second step has started.
-        appendToJournalOnA("1 refused 1001000");
+        appendToJournalOnA("1 refused 1000000001000");
         takeOver("resume");
         assertThat(directory.resolve("undone")).exists();
         appendToJournalOnA("9 note step 3 attempt 9");
@@ -151,7 +151,7 @@ class TamperedTakeoverTest {
 
     /** The last record claims that the undo of the first step has started. */
     @ParameterizedTest
-    @ValueSource(strings = {"1 note paused", "1 note partly applied", "1 refused 1000000"})
+    @ValueSource(strings = {"1 note paused", "1 note partly applied", "1 refused 1000000000000"})
     void undoesChangesAlthoughAnotherHostClaimsRollback(String record) throws IOException {
         applyUntilKilled(STEP_ON_A, CHECKPOINT, UNDOABLE_STEP_ON_B, KILL_CONTROLLER);
         appendToJournalOnA(record);

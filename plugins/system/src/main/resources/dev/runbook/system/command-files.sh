@@ -59,7 +59,7 @@ system_record_command_file() { # record
     system_end=$({
         find "$rb_run/$1/saved" -printf '%T@ 0 %p\n'
         find "$rb_run" -maxdepth 1 -name 'program-*.status' -printf '%T@ %f %p\n'
-    } | awk '{ gsub(/[^0-9]/, "", $2) } $2 % 10000000 < 1000000' | sort -n | tail -n 1 | cut -d ' ' -f 3-)
+    } | awk '{ gsub(/[^0-9]/, "", $2) } $2 % 1e13 < 1e12' | sort -n | tail -n 1 | cut -d ' ' -f 3-)
     for system_entry in "$rb_run/$1/link" "$rb_run/$1/target"; do
         if [ ! -d "$system_entry" ] || [ -s "$system_entry/left" ]; then continue; fi
         rb_version=absent

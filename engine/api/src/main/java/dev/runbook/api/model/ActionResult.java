@@ -63,9 +63,18 @@ public sealed interface ActionResult {
     @StoredName("result.lock-lost")
     record LockLostResult(OperationFailure failure, Duration took) implements ActionResult {}
 
-    /** The action was attempted and failed. It may have had a partial effect. */
+    /**
+     * The action was attempted and failed. It may have had a partial effect.
+     *
+     * @param output the result of a user-defined command that has ended by itself. A journal does not record it.
+     */
     @StoredName("result.failed")
-    record FailedResult(OperationFailure failure, Duration took) implements ActionResult {}
+    record FailedResult(OperationFailure failure, Duration took, Optional<CommandResult> output)
+            implements ActionResult {
+        public FailedResult(OperationFailure failure, Duration took) {
+            this(failure, took, Optional.empty());
+        }
+    }
 
     /** The connection was lost or the deadline passed, so it is unknown whether the action was executed. */
     @StoredName("result.unknown")
@@ -92,6 +101,14 @@ public sealed interface ActionResult {
         };
     }
 
+    /** Returns the result of a user-defined command, whether or not its exit status is accepted. */
+    default Optional<CommandResult> findOutput() {
+        if (this instanceof FailedResult failed) {
+            return failed.output();
+        }
+        return this instanceof SuccessResult success ? success.output() : Optional.empty();
+    }
+
     /** Returns a copy of this action result with a different duration. */
     default ActionResult withDuration(Duration time) {
         return switch (this) {
@@ -100,7 +117,7 @@ public sealed interface ActionResult {
             case PreconditionFailedResult refused -> new PreconditionFailedResult(refused.failure(), time);
             case UndeliveredResult barred -> new UndeliveredResult(barred.failure(), time);
             case LockLostResult fenced -> new LockLostResult(fenced.failure(), time);
-            case FailedResult failed -> new FailedResult(failed.failure(), time);
+            case FailedResult failed -> new FailedResult(failed.failure(), time, failed.output());
             case UnknownOutcomeResult doubt -> new UnknownOutcomeResult(doubt.failure(), time);
             case NotStartedResult notBegun -> notBegun;
         };

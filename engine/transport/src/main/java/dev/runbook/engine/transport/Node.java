@@ -6,6 +6,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.CommandResult;
 import dev.runbook.engine.formats.text.Secrets;
 import java.time.Clock;
 import java.time.Duration;
@@ -76,6 +77,24 @@ public interface Node extends HostConnection, AutoCloseable {
     default void writeRunFile(NodeLockRequest claim, NodeLockRequest.RunMetadataFile file)
             throws NodeUnreachableException {
         writeRunFile(claim, file.name(), file.text());
+    }
+
+    /**
+     * Appends to an existing file in the run's directory, and syncs the file. A failure can leave a part of the text. The host's lock must be held. Does nothing on the controller.
+     *
+     * @param records the number of journal records that the whole run now needs. The space is reserved before the text is written.
+     */
+    void appendRunFile(NodeLockRequest claim, String fileName, String text, int records)
+            throws NodeUnreachableException;
+
+    /**
+     * Reads the complete result of an author's command. Does not require the host's lock.
+     *
+     * @param number the sequence number under which the command ran
+     * @return empty if the command has no exit status of its own, has {@code no_log}, or if the host could not store all of its output
+     */
+    default Optional<CommandResult> readCommandResult(String run, long number) throws NodeUnreachableException {
+        return Optional.empty();
     }
 
     /** Reads a file in the run's directory, or returns empty if it does not exist. Does not require the host's lock. */

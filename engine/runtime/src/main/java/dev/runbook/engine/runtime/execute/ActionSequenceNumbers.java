@@ -8,18 +8,17 @@ import java.util.List;
 /**
  * Assigns the sequence numbers that identify actions in the journal on each host. An action keeps its number across
  * retries unless it must be executed again.
+ *
+ * <p>A number is {@code (epoch - 1) * 10^13 + kind * 10^12 + step * 1000 + position}. The kind is 0 for a forward action
+ * and 1 for an undo action. commands.sh, services.sh and command-files.sh read these digits too.
  */
 public final class ActionSequenceNumbers {
     /** The maximum number of actions per step, and also of undo actions per step. */
     private static final long PER_STEP = 1000;
 
-    /**
-     * The first sequence number for undo actions. All other actions have lower numbers, because a plan has at most 1000
-     * steps.
-     */
-    private static final long FIRST_UNDO = 1_000_000;
-
-    private static final long PER_EPOCH = 10_000_000;
+    private static final long PER_KIND = 1_000_000_000_000L;
+    private static final long FIRST_UNDO = PER_KIND;
+    private static final long PER_EPOCH = 10 * PER_KIND;
 
     private ActionSequenceNumbers() {}
 
@@ -34,9 +33,8 @@ public final class ActionSequenceNumbers {
                                         + StepRollbackActions.listAllPossibleUndoActions(actions)
                                                 .size(),
                                 Integer::sum)));
-        // Every host also gets a note before each command that can stop a rollback.
-        int notes = (int)
-                plan.steps().stream().filter(RunPlan.Step::canStopRollback).count();
+        // Every host may also get a note before each step, whether or not it takes part in the step.
+        int notes = plan.steps().size();
         return records.values().stream().mapToInt(Integer::intValue).max().orElse(0) + notes;
     }
 
@@ -76,7 +74,7 @@ public final class ActionSequenceNumbers {
     }
 
     public static int toUndoStepIndex(long number) {
-        return (int) ((toBaseSequenceNumber(number) - FIRST_UNDO) / PER_STEP);
+        return (int) (number % PER_KIND / PER_STEP);
     }
 
     static long computeUndoSequenceNumber(int step, int number) {

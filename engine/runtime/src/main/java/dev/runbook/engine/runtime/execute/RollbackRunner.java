@@ -324,7 +324,11 @@ final class RollbackRunner {
                 log.throwIfLockLost(host, result);
                 var item = remaining.get(index);
                 var reconciled = tolerateRepeatedFailure(
-                        number, step, host, item, reconcileUndoResult(step, host, item.index(), result));
+                        number,
+                        step,
+                        host,
+                        item,
+                        reconcileUndoResult(step, host, item.index(), StepRunner.shortenOutput(item.action(), result)));
                 results.add(reconciled);
                 log.write(new RunEvent.UndoEnded(clock.instant(), number, host, item.index(), reconciled));
             });
@@ -433,7 +437,7 @@ final class RollbackRunner {
     private ActionResult tolerateRepeatedFailure(
             int number, StepState step, String host, StepRollbackActions.UndoAction undo, ActionResult result) {
         var state = log.state();
-        if (!(result instanceof ActionResult.FailedResult(var failure, var took))
+        if (!(result instanceof ActionResult.FailedResult(var failure, var took, var _))
                 || state.findStoppingCommand().isEmpty()
                 || !undo.activatesService()
                 || isStopRequested()) {

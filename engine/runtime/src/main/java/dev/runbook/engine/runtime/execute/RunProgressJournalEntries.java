@@ -24,7 +24,7 @@ final class RunProgressJournalEntries {
 
     private static final String ROLLBACK_STOP = "rollback stops at step ";
 
-    private static final Pattern STEP = Pattern.compile("step (?<step>\\d{1,4}) attempt (?<attempt>\\d{1,9})");
+    private static final Pattern STEP = Pattern.compile("step (?<step>\\d{1,9}) attempt (?<attempt>\\d{1,9})");
 
     private RunProgressJournalEntries() {}
 

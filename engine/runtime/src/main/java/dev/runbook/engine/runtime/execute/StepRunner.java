@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.ActionResult;
@@ -199,7 +200,9 @@ record StepRunner(
                 log.throwIfLockLost(host, result);
                 var reconciled = ignoreFailureIfStepAllows(
                         pending.get(index),
-                        adjustResultOfRetriedAction(pending.get(index), shortenOutput(pending.get(index), result)));
+                        adjustResultOfRetriedAction(
+                                pending.get(index),
+                                shortenOutput(pending.get(index).action(), result)));
                 actionResults.add(reconciled);
                 results.accept(pending.get(index).toActionEndedEvent(clock.instant(), host, reconciled));
             });
@@ -245,9 +248,11 @@ record StepRunner(
     }
 
     /** The output of a command that a plan only describes is read by later steps, and may be a private file. */
-    private static ActionResult shortenOutput(PendingAction pending, ActionResult result) {
-        boolean isPrivate =
-                pending.action().streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::hidesOutput);
+    static ActionResult shortenOutput(Action action, ActionResult result) {
+        if (result instanceof ActionResult.FailedResult failed) {
+            return new ActionResult.FailedResult(failed.failure(), failed.took());
+        }
+        boolean isPrivate = action.streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::hidesOutput);
         if (result instanceof ActionResult.SuccessResult(var took, var note, var output)) {
             return new ActionResult.SuccessResult(
                     took, note, isPrivate ? Optional.empty() : output.map(CommandResult::shorten));

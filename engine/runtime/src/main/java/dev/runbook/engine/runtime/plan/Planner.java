@@ -51,12 +51,6 @@ public final class Planner {
         }
     }
 
-    /**
-     * The maximum number of steps in a plan. The limit results from the way actions are numbered in the hosts'
-     * journals.
-     */
-    private static final int MAX_STEPS = 1000;
-
     private final RunbookLoadResult.LoadedRunbook loaded;
     private final Facts facts;
     private final List<PlanRule> rules;
@@ -160,14 +154,6 @@ public final class Planner {
                 }
                 notifications.recordChanges(step, part, scopes, nodes);
                 guards.recordResults(step, part, scopes, nodes);
-            }
-            if (steps.size() > MAX_STEPS) {
-                reportProblem(Problem.at(
-                        step.position(),
-                        "too-many-steps",
-                        "the plan exceeds the limit of " + MAX_STEPS + " steps at this step",
-                        "split the runbook, or combine several `command` steps into one"));
-                break;
             }
             // The state after a step that cannot be planned is unknown, so later steps would report spurious errors.
             if (refused && !step.call().type().hasRole(StepExecutionRole.READ_ONLY)) {

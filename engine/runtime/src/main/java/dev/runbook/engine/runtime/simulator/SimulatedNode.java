@@ -387,6 +387,12 @@ public final class SimulatedNode implements Node, SimulatedHost {
     }
 
     @Override
+    public void appendRunFile(NodeLockRequest claim, String fileName, String text, int records)
+            throws NodeUnreachableException {
+        writeRunFile(claim, fileName, readRunFile(claim.run(), fileName).orElse("") + text);
+    }
+
+    @Override
     public void writeRunFile(NodeLockRequest claim, String fileName, String text) throws NodeUnreachableException {
         writeRunFile(claim, new NodeLockRequest.RunMetadataFile(fileName, () -> text));
     }

@@ -53,7 +53,7 @@ class SimNodeTest extends NodeContractTest {
     @Test
     void doesNotMistakeRetriedActionForUndoAction() {
         var action = commandAction("true");
-        sim.execute(new ActionBatch(RUN, 2, 10_000_003, List.of(action)), (_, _) -> {});
+        sim.execute(new ActionBatch(RUN, 2, 10_000_000_000_003L, List.of(action)), (_, _) -> {});
         assertThat(sim.executedActions()).containsExactly(action.describe());
         assertThat(sim.executedUndoActions()).isEmpty();
 

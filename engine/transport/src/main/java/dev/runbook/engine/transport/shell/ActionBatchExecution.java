@@ -15,6 +15,7 @@ import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.engine.formats.text.Secrets;
@@ -198,7 +199,7 @@ final class ActionBatchExecution {
                     ActionResultParser.parseActionResult(command, sendAndAwait(index, calls.get(index)), watch),
                     command,
                     policy);
-            if (!(result instanceof ActionResult.FailedResult(var failure, var took))) {
+            if (!(result instanceof ActionResult.FailedResult(var failure, var took, var _))) {
                 return result;
             }
             var summary = "attempt " + attempt + " of " + (policy.retries() + 1) + ": " + failure.summary();
@@ -527,15 +528,17 @@ final class ActionBatchExecution {
     /** Records an action's result with secrets masked, because a command may print a file that contains a secret. */
     private void recordResult(ActionResult unmasked) {
         var result = unmasked;
-        if (unmasked instanceof ActionResult.FailedResult(var failure, var took)) {
+        if (unmasked instanceof ActionResult.FailedResult(var failure, var took, var output)) {
             result = new ActionResult.FailedResult(
-                    mask(failure, text -> SecretMasker.maskSecrets(masker.apply(text))), took);
+                    mask(failure, text -> SecretMasker.maskSecrets(masker.apply(text))),
+                    took,
+                    output.map(this::maskOutput));
         } else if (unmasked instanceof ActionResult.PreconditionFailedResult(var failure, var took)) {
             result = new ActionResult.PreconditionFailedResult(mask(failure, masker), took);
         } else if (unmasked instanceof ActionResult.SuccessResult(var took, var note, var output)) {
             boolean quotesOutput = batch.actions().get(results.size()) instanceof ControllerEvaluatedAction;
             result = new ActionResult.SuccessResult(
-                    took, quotesOutput ? note.map(masker) : note, output.map(each -> each.mapOutput(masker)));
+                    took, quotesOutput ? note.map(masker) : note, output.map(this::maskOutput));
         }
         // The description and the output of an action can quote a user's values. The journal has both.
         LOG.debug(
@@ -548,6 +551,11 @@ final class ActionBatchExecution {
         results.add(result);
         listener.onFinished(results.size() - 1, result);
         watch = Stopwatch.createStarted();
+    }
+
+    /** The output of a concealed command is never shown, and later tasks need its real value. */
+    private CommandResult maskOutput(CommandResult output) {
+        return batch.actions().get(results.size()).isConcealed() ? output : output.mapOutput(masker);
     }
 
     private static OperationFailure mask(OperationFailure failure, UnaryOperator<String> masker) {

@@ -73,13 +73,35 @@ record NodeLock(String host, RemoteShellSession shell) {
 
     NodeLockRequest appendJournalNote(NodeLockRequest claim, String line, String session)
             throws ShellDisconnectedException, NodeUnreachableException {
+        callInBatch(
+                claim,
+                session,
+                List.of("rb_append_note", requireValidNote(line)),
+                "failed to write the journal record");
+        return claim;
+    }
+
+    NodeLockRequest appendRunFile(NodeLockRequest claim, String name, String text, int records, String session)
+            throws ShellDisconnectedException, NodeUnreachableException {
+        var call = List.of("rb_append_run_file", ScriptArguments.validateName(name), text, Integer.toString(records));
+        callInBatch(claim, session, call, "failed to write the run artifacts");
+        return claim;
+    }
+
+    private static String requireValidNote(String line) {
         if (requireSingleLine(line).getBytes(StandardCharsets.UTF_8).length > MAX_RECORD_BYTES) {
             throw new IllegalArgumentException(
                     "journal record exceeds the limit of " + MAX_RECORD_BYTES + " bytes: " + line);
         }
+        return line;
+    }
+
+    /** Calls a function inside a batch, so that a takeover waits for its end. */
+    private void callInBatch(NodeLockRequest claim, String session, List<String> call, String errorMessage)
+            throws ShellDisconnectedException, NodeUnreachableException {
         var batch = new ActionBatch(claim.run(), claim.epoch(), 0, List.of());
         shell.sendScript(BatchScriptRenderer.renderBatchStart(batch, session, "-")
-                + BatchScriptRenderer.renderQuery(0, List.of("rb_append_note", line))
+                + BatchScriptRenderer.renderQuery(0, call)
                 + BatchScriptRenderer.renderBatchEnd());
         var deadline = Deadline.after(TIMEOUT);
         var opened = shell.readNextMarker(deadline);
@@ -88,8 +110,7 @@ record NodeLock(String host, RemoteShellSession shell) {
         }
         var outcome = shell.awaitResult(0, deadline);
         shell.awaitMarker("closed", deadline);
-        requireSuccess(outcome, "failed to write the journal record");
-        return claim;
+        requireSuccess(outcome, errorMessage);
     }
 
     NodeLockRequest writeRunFile(NodeLockRequest claim, String name, String text)

@@ -241,6 +241,15 @@ public final class RemoteShellNode implements Node {
     }
 
     @Override
+    public void appendRunFile(NodeLockRequest claim, String fileName, String text, int records)
+            throws NodeUnreachableException {
+        if (keepsRunState) {
+            var session = ensureConnected().session();
+            runWithShell(shell -> new NodeLock(name, shell).appendRunFile(claim, fileName, text, records, session));
+        }
+    }
+
+    @Override
     public void writeRunFile(NodeLockRequest claim, String fileName, String text) throws NodeUnreachableException {
         runWithShell(shell -> new NodeLock(name, shell).writeRunFile(claim, fileName, text));
     }

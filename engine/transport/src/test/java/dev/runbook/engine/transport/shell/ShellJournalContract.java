@@ -19,8 +19,10 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.engine.transport.Hashes;
+import dev.runbook.engine.transport.LockLostException;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeContractTest;
+import dev.runbook.engine.transport.NodeJournalEntry;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeLockResult;
 import dev.runbook.engine.transport.NodeSet;
@@ -374,6 +376,22 @@ public abstract class ShellJournalContract extends NodeContractTest {
                 }
             }
         }
+    }
+
+    @Test
+    void appendsToRunFileAndReservesJournalSpace() throws Exception {
+        var claim = claim(1, "me@here");
+        node.writeRunFile(claim, "plan", "first");
+        node.appendJournalNote(claim, "stage 2");
+        node.appendRunFile(claim, "plan", " second", 2000);
+        node.appendJournalNote(claim, "next");
+        node.acquireLock(claim(2, "you@there"));
+
+        assertThatThrownBy(() -> node.appendRunFile(claim, "plan", " stale", 2000))
+                .isInstanceOf(LockLostException.class);
+        assertThat(node.readRunFile(RUN, "plan")).hasValue("first second");
+        assertThat(node.readRunFile(RUN, "journal").orElseThrow().length()).isGreaterThanOrEqualTo((2000 + 1024) * 256);
+        assertThat(node.readJournal(RUN).records()).map(NodeJournalEntry::text).containsExactly("stage 2", "next");
     }
 
     private static NodeLockRequest claimForRun(String name) {

@@ -66,7 +66,7 @@ public final class ActionResultParser {
         }
         return outcome.findMarker("refused").isPresent()
                 ? new ActionResult.PreconditionFailedResult(failure, elapsed)
-                : new ActionResult.FailedResult(failure, elapsed);
+                : new ActionResult.FailedResult(failure, elapsed, output);
     }
 
     /** Returns the result for an action that could not be sent to the host. */

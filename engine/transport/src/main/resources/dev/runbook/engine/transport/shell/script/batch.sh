@@ -223,11 +223,11 @@ rb_run_query() { # index function argument...
         rb_status=$?
     fi
     # The next batch must search for the end of the journal if a query may have moved it or a result awaits its record.
-    if [ "$rb_query $rb_status" = 'rb_append_note 0' ] && [ -z "$rb_pending" ]; then
-        rb_position=$((${rb_position:-0} + 1))
-    else
-        rb_positioned_run=
-    fi
+    case $rb_query/$rb_status/$rb_pending in
+        rb_append_run_file/0/*) ;;
+        rb_append_note/0/) rb_position=$((${rb_position:-0} + 1)) ;;
+        *) rb_positioned_run= ;;
+    esac
     rb_print_end_marks
 }
 

@@ -160,7 +160,7 @@ rb_run_command() { # seconds directory command...
 # Undo actions have higher numbers than all steps. A command that must run a second time gets a different number than
 # the first time.
 rb_is_undo() {
-    [ $((rb_number % 10000000)) -ge 1000000 ]
+    [ $((rb_number % 10000000000000)) -ge 1000000000000 ]
 }
 
 # Waits for a command that kept running after the connection was lost. The exit status is written shortly after the

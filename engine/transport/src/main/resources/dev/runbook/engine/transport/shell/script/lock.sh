@@ -198,6 +198,29 @@ rb_append_note() { # line
     rb_append_record "note $1"
 }
 
+rb_append_run_file() { # name text records
+    rb_require_current_session
+    [ -z "$rb_stopped" ] || rb_reject "an earlier action of run $rb_run_id is still running on this host"
+    [ -f "$rb_run/$1" ] || rb_refuse "$rb_run/$1 is missing"
+    rb_extend_journal "$3"
+    printf '%s' "$2" >>"$rb_run/$1" || rb_fail "cannot write to $rb_run/$1"
+    sync "$rb_run/$1"
+}
+
+# Keeps 1,024 records spare. The journal grows by more than it needs, so that most stages only read the file "capacity".
+rb_extend_journal() { # records
+    { read -r rb_capacity <"$rb_run/capacity"; } 2>/dev/null || rb_capacity=0
+    [ "$rb_capacity" -lt $(($1 + 1024)) ] || return 0
+    rb_capacity=$(($1 + 1024 + 256))
+    rb_size=$(stat -c %s -- "$rb_run/journal")
+    if [ "$rb_size" -lt $((rb_capacity * 256)) ]; then
+        # shellcheck disable=SC2059 # the format string contains the width
+        printf "%$((rb_capacity * 256 - rb_size))s" '' >>"$rb_run/journal" || rb_refuse "cannot extend $rb_run/journal"
+    fi
+    sync "$rb_run/journal"
+    printf '%s\n' "$rb_capacity" >"$rb_run/capacity"
+}
+
 # Stores a text atomically in a file next to the journal. Like all files that this shell creates, the file is readable
 # only by its owner.
 rb_write_run_file() { # run epoch name text

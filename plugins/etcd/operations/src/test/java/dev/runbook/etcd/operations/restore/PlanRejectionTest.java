@@ -398,17 +398,10 @@ class PlanRejectionTest {
         };
     }
 
-    /** The format of the journals on the hosts limits a plan to 1000 steps. */
     @Test
-    void limitsPlanToOneThousandSteps() throws IOException {
-        var plans = new SamplePlans(directory, STACKED);
+    void plansMoreThanOneThousandSteps() throws IOException {
         var step = "- command: {argv: [\"true\"], read_only: true}\n";
-        assertThat(plans.planSteps(step.repeat(1000))).isInstanceOf(Planner.PlanningResult.SuccessfulPlan.class);
-        assertThat(plans.planSteps(step.repeat(1001)))
-                .isInstanceOfSatisfying(
-                        Planner.PlanningResult.RejectedPlan.class,
-                        refused -> assertThat(refused.problems())
-                                .extracting(Problem::code)
-                                .containsExactly("too-many-steps"));
+        assertThat(new SamplePlans(directory, STACKED).planSteps(step.repeat(1200)))
+                .isInstanceOf(Planner.PlanningResult.SuccessfulPlan.class);
     }
 }
