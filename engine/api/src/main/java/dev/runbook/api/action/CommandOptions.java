@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -131,13 +130,8 @@ public record CommandOptions(
                 throw new IllegalArgumentException("\"" + name + "\" is not a valid name for an environment variable");
             }
         }
-        // Exit statuses 124, 137 and 143 mean that the command timed out or was cancelled.
-        if (okCodes.isEmpty()
-                || okCodes.stream()
-                        .anyMatch(code ->
-                                code < 0 || code > 255 || Set.of(124, 137, 143).contains(code))) {
-            throw new IllegalArgumentException(
-                    "`ok_codes` must list exit statuses from 0 to 255, except 124, 137 and 143");
+        if (okCodes.isEmpty() || okCodes.stream().anyMatch(code -> code < 0 || code > 255)) {
+            throw new IllegalArgumentException("`ok_codes` must list exit statuses from 0 to 255");
         }
     }
 }

@@ -7,13 +7,13 @@ import java.util.stream.Stream;
 /**
  * The exit status and the output of a command, with secrets masked and without trailing line breaks.
  *
- * @param code the exit status, or the status code of an HTTP response
- * @param stdout the end of the standard output, or of the body of an HTTP response
- * @param stderr the last 4 KiB of the standard error
- * @param truncated whether the standard output was longer than {@link #MAX_STDOUT_BYTES}
+ * @param code the exit status, or the status code of an HTTP response. As in Ansible, it is the negated number of a signal that has terminated the command, and the error number (2 or 13) of a binary that is missing or not executable.
+ * @param stdout the standard output, or the body of an HTTP response
+ * @param truncated whether this copy has only the end of the output
  */
 public record CommandResult(int code, String stdout, String stderr, boolean truncated) {
-    public static final int MAX_STDOUT_BYTES = 1024 * 1024;
+    /** The limit for the standard output, and also for the standard error. A command that prints more fails. */
+    public static final int MAX_STDOUT_BYTES = 16 * 1024 * 1024;
 
     private static final int MAX_RECORDED_CHARACTERS = 32 * 1024;
 
@@ -50,10 +50,15 @@ public record CommandResult(int code, String stdout, String stderr, boolean trun
         return new CommandResult(code, change.apply(stdout), change.apply(stderr), truncated);
     }
 
-    /** Returns a copy with only as much of the standard output as a journal records. */
+    /** Returns a copy with only as much of the output as a journal records. */
     public CommandResult shorten() {
-        int excess = stdout.length() - MAX_RECORDED_CHARACTERS;
-        return excess > 0 ? new CommandResult(code, stdout.substring(excess), stderr, true) : this;
+        int stdoutExcess = Math.max(0, stdout.length() - MAX_RECORDED_CHARACTERS);
+        int stderrExcess = Math.max(0, stderr.length() - MAX_RECORDED_CHARACTERS);
+        return new CommandResult(
+                code,
+                stdout.substring(stdoutExcess),
+                stderr.substring(stderrExcess),
+                truncated || stdoutExcess + stderrExcess > 0);
     }
 
     /** Returns the lines of the standard output, followed by those of the standard error. */

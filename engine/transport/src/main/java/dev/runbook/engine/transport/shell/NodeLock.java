@@ -1,6 +1,7 @@
 package dev.runbook.engine.transport.shell;
 
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.CommandResult;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.LockLostException;
 import dev.runbook.engine.transport.NodeJournal;
@@ -8,6 +9,7 @@ import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeLockResult;
 import dev.runbook.engine.transport.RetainedDirectory;
 import dev.runbook.engine.transport.RetentionRecords;
+import dev.runbook.engine.transport.shell.result.CommandResultParser;
 import dev.runbook.engine.transport.shell.result.NodeJournalReader;
 import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.script.ScriptArguments;
@@ -34,6 +36,9 @@ record NodeLock(String host, RemoteShellSession shell) {
 
     /** The timeout for measuring or deleting directories, sized for about 10 GB on a slow disk. */
     private static final Duration DISK_USAGE_TIMEOUT = Duration.ofMinutes(10);
+
+    /** The timeout for reading the longest output of a command at about 0.5 Mbit/s. */
+    private static final Duration OUTPUT_TIMEOUT = Duration.ofMinutes(10);
 
     private static final int MAX_RECORD_BYTES = 220;
 
@@ -159,6 +164,13 @@ record NodeLock(String host, RemoteShellSession shell) {
                 TIMEOUT,
                 "failed to read the run artifacts");
         return outcome.findMarker("missing").isPresent() ? Optional.empty() : Optional.of(outcome.decodeOutput());
+    }
+
+    Optional<CommandResult> readCommandResult(String run, long number)
+            throws ShellDisconnectedException, NodeUnreachableException {
+        var call = List.of("rb_send_stored_result", ScriptArguments.validateName(run), Long.toString(number), "whole");
+        return CommandResultParser.findCommandResult(
+                callShellFunctionOrThrow(call, OUTPUT_TIMEOUT, "failed to read the result of a command"));
     }
 
     NodeJournal readJournal(String run) throws ShellDisconnectedException, NodeUnreachableException {

@@ -7,6 +7,7 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.engine.formats.text.Secrets;
@@ -257,6 +258,12 @@ public final class RemoteShellNode implements Node {
     @Override
     public Optional<String> readRunFile(String run, String fileName) throws NodeUnreachableException {
         return runWithShell(shell -> new NodeLock(name, shell).readRunFile(run, fileName));
+    }
+
+    @Override
+    public Optional<CommandResult> readCommandResult(String run, long number) throws NodeUnreachableException {
+        return runWithShell(shell -> new NodeLock(name, shell).readCommandResult(run, number))
+                .map(result -> result.mapOutput(this::maskSecrets));
     }
 
     @Override

@@ -5,7 +5,6 @@ import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.engine.transport.shell.wire.ScriptResult;
@@ -25,7 +24,8 @@ public final class ActionResultParser {
      * A rollback stops at a command if it finds the last phrase, so that phrase must stay complete.
      */
     private static final Pattern FAILURE_REASON = Pattern.compile(
-            "timed out after \\d+ s|^cancelled|could not be executed|(?:HTTP|exited with) status \\d+|its outcome is unknown");
+            "timed out after \\d+ s|^cancelled|could not be executed|(?:HTTP|exited with) status \\d+"
+                    + "|terminated by signal \\d+|printed more than \\d+ MiB|its output could not be stored|its outcome is unknown");
 
     private ActionResultParser() {}
 
@@ -56,7 +56,7 @@ public final class ActionResultParser {
                 // A note may say where data has gone, which matters no less after a failure.
                 hidesOutput(action)
                         ? ""
-                        : output.map(ActionResultParser::formatOutputTail)
+                        : CommandResultParser.findOutputTail(outcome, MAX_FAILURE_OUTPUT_LENGTH)
                                 .orElseGet(() -> outcome.collectNotes()
                                                 .map(notes -> notes + "\n")
                                                 .orElse("")
@@ -85,11 +85,6 @@ public final class ActionResultParser {
 
     public static ActionResult createUnknownOutcomeResult(String summary, Stopwatch watch) {
         return new ActionResult.UnknownOutcomeResult(OperationFailure.of(summary), watch.elapsed());
-    }
-
-    private static String formatOutputTail(CommandResult output) {
-        var text = String.join("\n", output.listOutputLines());
-        return text.substring(Math.max(0, text.length() - MAX_FAILURE_OUTPUT_LENGTH));
     }
 
     private static String summarizeFailure(Action action, ScriptResult outcome, Duration elapsed) {

@@ -1,11 +1,15 @@
 package dev.runbook.engine.transport.shell.result;
 
+import com.google.common.primitives.Ints;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.engine.transport.shell.wire.ScriptResult;
+import dev.runbook.engine.transport.shell.wire.ShellOutputDelimiter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
-/** Parses the result of a command in the format of {@code rb_format_result} in results.sh. */
+/** Parses the result of a command in the format of {@code rb_send_result} in results.sh. */
 public final class CommandResultParser {
     private CommandResultParser() {}
 
@@ -23,9 +27,48 @@ public final class CommandResultParser {
                 stdout.getBytes(StandardCharsets.UTF_8).length > CommandResult.MAX_STDOUT_BYTES);
     }
 
-    /** Returns the command result that a shell script reported, or empty if the script ran no user-defined command. */
+    /** Returns the result that a script reported, or empty if no user-defined command has ended by itself or its output is damaged. */
     public static Optional<CommandResult> findCommandResult(ScriptResult outcome) {
-        return outcome.findMarker("result").map(mark -> parse(mark.text()));
+        var code = outcome.findMarker("result").map(mark -> Ints.tryParse(String.join(" ", mark.arguments())));
+        var stdout = findStream(outcome, "stdout");
+        var stderr = findStream(outcome, "stderr");
+        if (code.isEmpty() || stdout.isEmpty() || stderr.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new CommandResult(
+                code.get(),
+                removeTrailingLineBreaks(stdout.get().text()),
+                removeTrailingLineBreaks(stderr.get().text()),
+                isTruncated(stdout.get()) || isTruncated(stderr.get())));
+    }
+
+    /** Returns the last characters that a command has printed, also if it has no exit status. */
+    static Optional<String> findOutputTail(ScriptResult outcome, int length) {
+        if (outcome.findMarker("result").isEmpty()) {
+            return Optional.empty();
+        }
+        var lines = new ArrayList<String>();
+        for (var name : List.of("stdout", "stderr")) {
+            var text = findStream(outcome, name).map(ShellOutputDelimiter::text).orElse("");
+            removeTrailingLineBreaks(keepEnd(text, length)).lines().forEach(lines::add);
+        }
+        return Optional.of(keepEnd(String.join("\n", lines), length));
+    }
+
+    private static String keepEnd(String text, int length) {
+        return text.substring(Math.max(0, text.length() - length));
+    }
+
+    /** The marker has the bytes to send and the bytes in total. A host does not sync output, so a power failure can shorten it. */
+    private static Optional<ShellOutputDelimiter> findStream(ScriptResult outcome, String name) {
+        return outcome.findMarker(name)
+                .filter(mark -> mark.arguments()
+                        .getFirst()
+                        .equals(Integer.toString(mark.payload().length())));
+    }
+
+    private static boolean isTruncated(ShellOutputDelimiter stream) {
+        return !stream.arguments().getFirst().equals(stream.arguments().getLast());
     }
 
     private static String removeTrailingLineBreaks(String text) {

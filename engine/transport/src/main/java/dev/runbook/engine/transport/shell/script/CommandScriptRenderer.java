@@ -5,6 +5,7 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.engine.formats.text.Secrets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -17,28 +18,40 @@ final class CommandScriptRenderer {
     private CommandScriptRenderer() {}
 
     static List<String> render(RunCommandAction command, Secrets secrets) {
-        var call = ScriptArguments.concatArguments(
-                List.of(
-                        "rb_run_command",
-                        ScriptArguments.formatSeconds(command.deadline()),
-                        command.workingDirectory().orElse("")),
-                command.argv());
-        return command.options()
-                .map(options -> ScriptArguments.concatArguments(renderCommandOptions(options, secrets), call))
-                .orElse(call);
-    }
-
-    private static List<String> renderCommandOptions(CommandOptions options, Secrets secrets) {
-        return List.of(
+        var call = List.of(
+                "rb_run_command",
+                ScriptArguments.formatSeconds(command.deadline()),
+                command.workingDirectory().orElse(""));
+        var argv = command.argv();
+        if (command.options().isEmpty()) {
+            return ScriptArguments.concatArguments(call, argv);
+        }
+        var options = command.options().get();
+        var user = "";
+        // The host puts runuser around the supervisor. Around the command, it would show the arguments and hide
+        // signals.
+        if (argv.size() > 4 && argv.subList(0, 4).equals(List.of("/sbin/runuser", "-u", argv.get(2), "--"))) {
+            user = argv.get(2);
+            argv = argv.subList(4, argv.size());
+        }
+        var input = options.request()
+                .map(request -> renderCurlConfig(request, secrets) + "compressed\n")
+                .orElse("");
+        var mask = command.isConcealed() ? "concealed" : renderSecretMaskingScript(secrets);
+        var words = new ArrayList<>(List.of(
                 "rb_with_options",
-                options.resultName().map(ScriptArguments::validateName).orElse(""),
+                user,
                 options.okCodes().stream().map(String::valueOf).collect(Collectors.joining(" ")),
                 options.retry().isPresent() ? "retried" : "",
-                options.discardsOutput() ? "d" : renderSecretMaskingScript(secrets),
-                renderEnvironment(options.environment(), secrets),
-                options.request()
-                        .map(request -> renderCurlConfig(request, secrets) + "compressed\n")
-                        .orElse(""));
+                options.discardsOutput() ? "d" : mask,
+                options.environment().isEmpty()
+                        ? ""
+                        : ShellQuoter.quote("export " + renderEnvironment(options.environment(), secrets)),
+                options.request().isPresent() ? "request" : "command",
+                ShellQuoter.quote(input) + " " + ShellQuoter.quoteAll(argv)));
+        words.addAll(call);
+        words.add(argv.getFirst());
+        return words;
     }
 
     /** Returns a sed script that masks the secrets, or an empty string if there are none. */

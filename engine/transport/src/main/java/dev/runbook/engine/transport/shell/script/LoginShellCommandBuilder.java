@@ -26,7 +26,9 @@ public final class LoginShellCommandBuilder {
     // sudo prints its password prompt verbatim, so the prompt can serve as a marker line in the shell's output. sudo
     // reads the password byte by byte. The locale is set to C because the error messages of sudo are parsed.
     private static final String ARGUMENTS =
-            "rb_token=$1 rb_user=$2 rb_loop=$3 rb_locale=${LC_ALL-}; shift 3; LC_ALL=C; export LC_ALL; ";
+            "rb_token=$1 rb_user=$2 rb_loop=$3 rb_locale=${LC_ALL-}; shift 3; LC_ALL=C; export LC_ALL; "
+                    // These values travel through the controller, because `pgrep -f` would find PATH in an argument.
+                    + "printf \"\\n%s text\\n%s\\n%s login \" \"$rb_token\" \"$PATH\" \"$rb_token\"; umask; ";
     private static final String SUDO = ARGUMENTS
             + "exec \"$@\" -S -p \"$(printf \"\\n%s password\\n:\" \"$rb_token\")\" -u \"$rb_user\""
             + " -- sh -c \"$rb_loop\" sh \"$rb_token\" \"$rb_locale\"";

@@ -1,6 +1,7 @@
 package dev.runbook.engine.transport.shell.script;
 
 import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.ConfigurationConventions;
 import java.util.List;
 import java.util.function.Function;
@@ -41,6 +42,8 @@ public final class ShellLibrary {
             .collect(Collectors.joining("\n"));
     private static final String START = loadScript("init.sh");
 
+    private static final String SUPERVISOR = loadScript("supervisor.sh");
+
     private ShellLibrary() {}
 
     static String functionDefinitions() {
@@ -52,10 +55,19 @@ public final class ShellLibrary {
         var tools = String.join(":", settings.toolDirectories());
         return FUNCTIONS
                 + "\nrb_root=" + ShellQuoter.quote(settings.runDirectory())
+                + "\nrb_output_limit=" + CommandResult.MAX_STDOUT_BYTES
+                + "\n# shellcheck disable=SC2016\nrb_supervisor=" + ShellQuoter.quote(SUPERVISOR)
                 + "\nrb_config_paths=" + quoteAsLines(ConfigurationConventions::configurationPaths)
                 + "\nrb_service_names=" + quoteAsLines(ConfigurationConventions::serviceNames)
                 + (tools.isEmpty() ? "" : "\nPATH=" + ShellQuoter.quote(tools) + ":$PATH")
                 + "\n" + START;
+    }
+
+    /** Returns a line that tells a shell under sudo how to give a command of the login user the PATH and the umask of the login. */
+    public static String renderLoginSetup(String path, String umask) {
+        var setup = "PATH=" + ShellQuoter.quote(path) + "; umask " + ShellQuoter.quote(umask)
+                + "; unset SUDO_USER SUDO_UID SUDO_GID SUDO_HOME SUDO_COMMAND;";
+        return "rb_login_setup=" + ShellQuoter.quote(ShellQuoter.quote(setup)) + "\n";
     }
 
     private static String quoteAsLines(Function<ConfigurationConventions, List<String>> values) {

@@ -28,13 +28,10 @@ public record ShellLauncher(String host, String login, PrivilegeEscalation becom
                 // Without sudo, no password prompt can consume the input, so the helper functions can be sent before
                 // the shell is ready.
                 case PrivilegeEscalation.NoPrivilegeEscalation() -> {
-                    initializeShell(shell);
+                    initializeShell(shell, "");
                     awaitReady(shell, deadline);
                 }
-                case PrivilegeEscalation.SudoEscalation _ -> {
-                    awaitReady(shell, deadline);
-                    initializeShell(shell);
-                }
+                case PrivilegeEscalation.SudoEscalation _ -> initializeShell(shell, awaitReady(shell, deadline));
             }
             shell.awaitMarker("prepared", deadline);
             return shell;
@@ -47,18 +44,23 @@ public record ShellLauncher(String host, String login, PrivilegeEscalation becom
         }
     }
 
-    private void initializeShell(RemoteShellSession shell) {
+    private void initializeShell(RemoteShellSession shell, String loginSetup) {
         shell.sendNonce();
-        shell.sendScript(ShellLibrary.buildInitScript(settings));
+        shell.sendScript(loginSetup + ShellLibrary.buildInitScript(settings));
     }
 
-    private void awaitReady(RemoteShellSession shell, Deadline deadline)
+    /** Returns {@link ShellLibrary#renderLoginSetup}, or an empty string without sudo. */
+    private String awaitReady(RemoteShellSession shell, Deadline deadline)
             throws ShellDisconnectedException, NodeUnreachableException {
         var sent = false;
+        var loginSetup = "";
         while (true) {
             var mark = shell.readNextMarker(deadline);
             if (mark.hasType(ShellOutputFrameReader.READY)) {
-                return;
+                return loginSetup;
+            }
+            if (mark.hasType("login")) {
+                loginSetup = ShellLibrary.renderLoginSetup(mark.text(), String.join("", mark.arguments()));
             }
             if (mark.hasType("password")) {
                 if (sent) {

@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport.shell.wire;
 
+import com.google.common.base.CharMatcher;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -33,7 +34,8 @@ public record ShellOutputDelimiter(String type, List<String> arguments, String p
     }
 
     public String text() {
-        return new String(bytes(), StandardCharsets.UTF_8);
+        // The output of a command can take an eighth of the heap, so it is copied only if it needs decoding.
+        return CharMatcher.ascii().matchesAllOf(payload) ? payload : new String(bytes(), StandardCharsets.UTF_8);
     }
 
     public byte[] bytes() {

@@ -167,6 +167,11 @@ public final class ShellOutputFrameReader implements RemoteProcessChannel.Output
             sink.close();
         }
         streaming = mark.hasType("stream");
+        if (mark.hasType("reserve")) {
+            // A buffer that grows by doubling needs up to three times the size of its content.
+            buffer = new ByteArrayOutputStream(
+                    Math.clamp(Long.parseLong(mark.arguments().getFirst()), 0, limit));
+        }
         if (mark.hasType(READY)) {
             token = buildMarkerPrefix(nonce);
         }

@@ -58,7 +58,7 @@ rb_run_detached() { # seconds directory command...
     fi
     rb_find_status || rb_fail "$1 was terminated externally; its outcome is unknown (see $rb_log)"
     rb_code=$rb_previous_status
-    [ "$rb_code" = 0 ] || rb_show_log
+    [ "$rb_code" = 0 ] || [ -n "$rb_ok_codes" ] || rb_show_log
 }
 
 # Starts a command so that losing the connection terminates neither the command nor this shell. If sudo gave the shell a
@@ -70,15 +70,20 @@ rb_start_detached() { # command...
         rb_fail "cannot enter the working directory $rb_working_directory as user $(id -un)"
     rb_begin_log
     if [ -z "$rb_ok_codes" ]; then
-        rb_exec_command "$@" </dev/null >"$rb_log" 2>&1 &
+        rb_exec_command "$@" </dev/null >"$rb_log" 2>&1 7>&- 8>&- &
     else
-        rb_start_with_options "$@"
+        rb_start_with_options
     fi
     rb_record_process $!
     rb_code=0
     wait $! || rb_code=$?
-    case $rb_code in 124 | 137 | 143) rb_kill_process_group $! </dev/null >/dev/null 2>&1 3<&- 4>&- 9>&- & ;; esac
-    [ -z "$rb_ok_codes" ] || rb_evaluate_result
+    rb_ending=
+    if [ -n "$rb_ok_codes" ]; then
+        rb_evaluate_result
+    else
+        case $rb_code in 124 | 137 | 143) rb_ending=stopped ;; esac
+    fi
+    case $rb_ending in timeout | stopped | unknown) rb_kill_process_group $! </dev/null >/dev/null 2>&1 3<&- 4>&- 9>&- & ;; esac
     [ -z "$rb_run" ] || rb_store_status "$rb_code"
     rb_clear_process_record
 }
@@ -98,10 +103,9 @@ rb_print_login_directory() {
     if [ -x "$PWD/." ]; then printf '%s\n' "$PWD"; else printf '/\n'; fi
 }
 
-# Replaces the current subshell with a command. The environment is set last, because it may change PATH or any variable
-# of this library.
+# Replaces the current subshell with a command.
 rb_exec_command() { # command...
-    exec 3<&- 4>&- 7>&- 8>&- 9>&-
+    exec 3<&- 4>&- 9>&-
     cd -- "${rb_working_directory:-/}" || exit 126
     umask 022
     rb_locate timeout || exit 127
@@ -110,12 +114,6 @@ rb_exec_command() { # command...
     rb_detect_signal_reset
     if [ -n "$rb_resets_signals" ] && rb_locate env; then set -- "$rb_executable" --default-signal "$@"; fi
     set -- ${rb_terminal:+"$(command -v setsid)"} "$@"
-    if [ -n "$rb_ok_codes" ]; then
-        # As in Ansible, the commands of a runbook's author get the umask and the locale of the login.
-        umask "${rb_umask:-022}"
-        if [ -n "${rb_login_locale:-}" ]; then LC_ALL=$rb_login_locale; else unset LC_ALL; fi
-    fi
-    [ -z "$rb_environment" ] || eval "export $rb_environment"
     exec "$@"
 }
 
@@ -153,8 +151,7 @@ rb_run_command() { # seconds directory command...
         rb_fail "$3 was started earlier but recorded no exit status; its outcome is unknown"
     fi
     rb_run_detached "$@"
-    [ -z "$rb_ok_codes" ] || rb_report_result "$3"
-    rb_check_exit_status "$rb_code" "$1" "$3"
+    if [ -n "$rb_ok_codes" ]; then rb_report_result "$3"; else rb_check_exit_status "$rb_code" "$1" "$3"; fi
 }
 
 # Undo actions have higher numbers than all steps. A command that must run a second time gets a different number than

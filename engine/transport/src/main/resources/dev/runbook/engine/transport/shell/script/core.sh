@@ -241,8 +241,12 @@ rb_check_exit_status() { # code seconds program
         124 | 137) rb_fail "$3 timed out after $2 s" ;;
         125 | 126 | 127) rb_fail "$3, or a program that it starts, could not be executed (is it installed?)" ;;
     esac
+    rb_exit_with_program_status "$1" "$3"
+}
+
+rb_exit_with_program_status() { # code program
     rb_print_mark text
-    printf '%s' "$3" >&4
+    printf '%s' "$2" >&4
     rb_print_mark program "$1"
     exit 1
 }

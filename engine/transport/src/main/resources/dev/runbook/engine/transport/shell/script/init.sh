@@ -11,7 +11,6 @@ rb_pending=
 rb_attempt=0
 rb_ok_codes=
 rb_retried=
-rb_environment=
 rb_if_exists=replace
 rb_validator=
 rb_is_concealed=
