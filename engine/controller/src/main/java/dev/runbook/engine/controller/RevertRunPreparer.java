@@ -67,7 +67,7 @@ record RevertRunPreparer(Engine engine, PreviousRun earlier, RunbookLoadRequest 
             var digest = engine.store().findUntrustedPlanDigest(earlier.runId());
             for (var host : digest.isEmpty() ? Set.<String>of() : fleet.nodes().keySet()) {
                 if (!fleet.node(host).hasPersistentLockAndJournal()
-                        || !digest.equals(RunOwnershipTransfer.readStoredPlanDigest(fleet, host, earlier.runId()))) {
+                        || !RunOwnershipTransfer.hasStoredPlan(fleet, host, earlier.runId(), digest.orElseThrow())) {
                     throw new UsageException(host + " does not store the plan of run " + earlier.runId()
                             + " that was read from another host; leave out " + host + " with --limit");
                 }

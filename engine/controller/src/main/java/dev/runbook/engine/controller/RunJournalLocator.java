@@ -167,7 +167,8 @@ final class RunJournalLocator {
                         run.completeInventories(request.inventory()), engine.connector(), listener)
                 .openForRun(run.runId(), run.startEvent().hosts())
                 .orElseThrow(() -> new LookupAbortedException(new TakeoverResult.CancelledTakeover()))) {
-            var stored = collectStoredPlan(fleet, missing.planSha256()).orElse(null);
+            var stored = collectStoredPlan(fleet, missing.planSha256(), /* isAdopted= */ true)
+                    .orElse(null);
             if (stored == null) {
                 return false;
             }
@@ -187,9 +188,13 @@ final class RunJournalLocator {
         }
     }
 
-    private Optional<StoredPlan> collectStoredPlan(NodeSet fleet, String sha256) throws UsageException {
+    /** Reads a plan from its hosts. The stages of a plan that the journal has adopted cannot change. */
+    private Optional<StoredPlan> collectStoredPlan(NodeSet fleet, String sha256, boolean isAdopted)
+            throws UsageException {
         try (var _ = listener.onWaitingForHosts(fleet)) {
-            return RunOwnershipTransfer.collectStoredPlan(fleet, request.run(), sha256);
+            return isAdopted
+                    ? RunOwnershipTransfer.collectStoredPlan(fleet, request.run(), sha256)
+                    : RunOwnershipTransfer.collectSharedStages(fleet, request.run(), sha256);
         } catch (UnsupportedJournalException e) {
             throw new UsageException(RunStore.createUnsupportedJournalProblem(request.run(), e));
         } catch (IOException e) {
@@ -313,7 +318,8 @@ final class RunJournalLocator {
         var began = first.began();
         // The notices would repeat those for the first host.
         try (var fleet = openHostConnections(began.hosts(), problems -> listener.onProblems(problems))) {
-            var collected = collectStoredPlan(fleet, first.sha256()).orElse(first);
+            var collected = collectStoredPlan(fleet, first.sha256(), /* isAdopted= */ false)
+                    .orElse(first);
             var local = new StoredPlanTrust(collected, store).findInLocalJournal(fleet);
             var planned = local.orElse(collected);
             boolean isFinished = request.purpose() == RecoveryRequest.Purpose.REVERT
@@ -383,7 +389,9 @@ final class RunJournalLocator {
             RunOwnershipTransfer.TakeoverResult.SuccessfulTakeover taken) {
         var events = new ArrayList<>(taken.events());
         var state = JournalFile.replayEvents(events);
-        if (state.phase() != RunState.RunPhase.ENDED) {
+        // A run without its last stage can have ended only in a rollback.
+        if (state.phase() != RunState.RunPhase.ENDED
+                && (state.cause().isPresent() || state.plan().orElseThrow().hasLastStage())) {
             // Only an unreachable host may have recorded the last steps.
             state.plan().orElseThrow().steps().stream()
                     .filter(step -> state.cause().isEmpty()

@@ -51,13 +51,22 @@ final class StoredPlanTrust {
     Optional<StoredPlan> findInLocalJournal(NodeSet fleet) throws IOException {
         var run = stored.began().run();
         var events = store.readEventsBeforeCorruption(run);
-        return store.findUntrustedPlanDigest(run).isEmpty()
-                        && events.size() >= 2
-                        && events.get(0) instanceof RunEvent.RunBegan began
-                        && events.get(1) instanceof RunEvent.RunPlanned planned
-                        && planned.missing().isEmpty()
-                        && HostPlanFile.isStoredFormOf(
-                                stored, began, planned, RunOwnershipTransfer.listStoringHosts(fleet))
+        if (store.findUntrustedPlanDigest(run).isPresent()
+                || events.size() < 2
+                || !(events.get(0) instanceof RunEvent.RunBegan began)
+                || !(events.get(1) instanceof RunEvent.RunPlanned first)
+                || first.missing().isPresent()) {
+            return Optional.empty();
+        }
+        var planned = first;
+        int stages = stored.planned().plan().stages().size();
+        for (var event : events) {
+            if (event instanceof RunEvent.StagePlanned next
+                    && planned.plan().stages().size() < stages) {
+                planned = planned.append(next.plan(), next.review());
+            }
+        }
+        return HostPlanFile.isStoredFormOf(stored, began, planned, RunOwnershipTransfer.listStoringHosts(fleet))
                 ? Optional.of(new StoredPlan(began, planned, stored.sha256()))
                 : Optional.empty();
     }

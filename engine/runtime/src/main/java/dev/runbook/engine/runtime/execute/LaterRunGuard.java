@@ -159,7 +159,7 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
     }
 
     private boolean needsUndo(RunPlan.Step step, String host, int index) {
-        var started = state.undoableSteps().get(step.index());
+        var started = state.withoutFloor().undoableSteps().get(step.index());
         return started != null && started.status(host, index).hasBegun();
     }
 

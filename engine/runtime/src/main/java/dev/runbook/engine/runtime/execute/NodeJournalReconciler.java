@@ -14,6 +14,7 @@ import dev.runbook.engine.transport.NodeJournal;
 import dev.runbook.engine.transport.NodeJournalEntry;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,10 +57,19 @@ final class NodeJournalReconciler {
                 .toList();
         return journals.entrySet().stream()
                 .filter(each -> (!isRollback && ReconstructedJournal.containsRollbackStart(each.getValue()))
+                        || hasExecutedUnknownStage(state, each.getValue())
                         || unknownSteps.stream()
                                 .anyMatch(step -> hasActionToUndo(step, each.getKey(), each.getValue())))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** A takeover may leave out a cleanup stage, but no forward stage that has started. */
+    private static boolean hasExecutedUnknownStage(RunState state, NodeJournal journal) {
+        return state.plan().isPresent()
+                && !state.plan().get().hasLastStage()
+                && ReconstructedJournal.hasActionBeyond(state.plan().get(), journal)
+                && !ReconstructedJournal.containsRollbackStart(journal);
     }
 
     /** Returns an event for each action with an unknown outcome that the host's journal can resolve. */
@@ -298,5 +308,17 @@ final class NodeJournalReconciler {
                 ? Optional.empty()
                 : Optional.of(journal.running().getAsLong())
                         .filter(live -> ActionSequenceNumbers.toBaseSequenceNumber(live) == number);
+    }
+
+    /** Returns the number under which a host has last executed an action. A repetition has a higher number. */
+    long findLatestNumber(String host, long baseNumber) {
+        var journal = journals.get(host);
+        if (journal == null) {
+            return baseNumber;
+        }
+        var numbers = new ArrayList<>(journal.exitStatuses().keySet());
+        numbers.removeIf(number -> ActionSequenceNumbers.toBaseSequenceNumber(number) != baseNumber);
+        findRecords(journal, baseNumber).forEach(record -> numbers.add(record.number()));
+        return numbers.isEmpty() ? baseNumber : Collections.max(numbers);
     }
 }

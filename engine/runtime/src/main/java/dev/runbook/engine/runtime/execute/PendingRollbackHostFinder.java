@@ -1,7 +1,6 @@
 package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Action;
-import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import java.util.Set;
@@ -28,7 +27,7 @@ public final class PendingRollbackHostFinder {
 
     private static Set<String> findHosts(RunState state, Predicate<StepRollbackActions> isPending) {
         var hosts = new TreeSet<String>();
-        DeferredRestartSelector.listStepsToUndo(state)
+        DeferredRestartSelector.listStepsToUndo(state.withoutFloor())
                 .values()
                 .forEach(step -> step.actions().keySet().stream()
                         .filter(host -> isPending.test(StepRollbackActions.of(step, host)))
@@ -54,7 +53,7 @@ public final class PendingRollbackHostFinder {
                 var actions = step.actionsOn(host).stream();
                 if (!plan.isWithheldFor(host)) {
                     isReachableHostBehind |= step.triggersOn(host).isEmpty()
-                            && !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE)
+                            && !step.toleratesFailure()
                             && actions.anyMatch(ReconstructedJournal::isAlwaysRecorded);
                 } else if (actions.anyMatch(Action::hasEffectToUndo)) {
                     hosts.add(host);

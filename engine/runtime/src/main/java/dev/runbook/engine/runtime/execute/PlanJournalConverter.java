@@ -2,6 +2,7 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.formats.text.ProblemFormatter;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
@@ -12,9 +13,11 @@ import dev.runbook.engine.runtime.plan.StepGuard;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Converts a plan to its journal record. The record holds everything that another process needs to resume the run, as
@@ -24,11 +27,38 @@ public final class PlanJournalConverter {
     private PlanJournalConverter() {}
 
     public static RunEvent.RunPlanned toJournalRecord(Plan plan, Instant at) {
+        return toJournalRecord(StageSource.NextStage.only(plan), 0, /* isCleanup= */ false, at);
+    }
+
+    /** Converts one stage, which follows the given number of steps. */
+    static RunEvent.RunPlanned toJournalRecord(
+            StageSource.NextStage next, int firstStep, boolean isCleanup, Instant at) {
+        var plan = next.plan();
+        var steps = new ArrayList<RunPlan.Step>();
+        // Hosts that run steps independently all stop at the first failure, which these steps must outlive.
+        boolean needsBarrier = isCleanup;
+        for (var step : plan.steps()) {
+            var roles = new HashSet<>(step.roles());
+            if (next.judgedSteps().contains(step.index())) {
+                roles.add(RunPlan.JUDGED);
+                needsBarrier = true;
+            }
+            if (isCleanup) {
+                roles.add(RunPlan.CLEANUP);
+                roles.remove(StepExecutionRole.CHECKPOINT);
+            }
+            steps.add(toJournalStep(step, roles, needsBarrier ? Optional.empty() : step.barrier()));
+        }
+        var forwardKind = next.last() ? RunPlan.StageKind.LAST : RunPlan.StageKind.INTERMEDIATE;
+        var stage = new RunPlan.Stage(
+                firstStep,
+                isCleanup ? RunPlan.StageKind.CLEANUP : forwardKind,
+                next.insideAlways(),
+                next.verdicts(),
+                next.resultsLength());
         return new RunEvent.RunPlanned(
                 at,
-                new RunPlan(plan.steps().stream()
-                        .map(PlanJournalConverter::toJournalStep)
-                        .toList()),
+                new RunPlan(steps, List.of(stage)),
                 Optional.of(new RunEvent.PlanReview(
                         collectFileEdits(plan),
                         ProblemFormatter.mergeHosts(plan.warnings()).stream()
@@ -36,7 +66,8 @@ public final class PlanJournalConverter {
                                 .toList())));
     }
 
-    private static RunPlan.Step toJournalStep(PlannedStep step) {
+    private static RunPlan.Step toJournalStep(
+            PlannedStep step, Set<StepExecutionRole> roles, Optional<Integer> barrier) {
         // A skipped step is recorded in the journal as a step without hosts.
         var actions = step.findSkipReason().isEmpty() ? step.actionsByHost() : Map.<String, List<Action>>of();
         var triggers = new HashMap<String, List<HandlerTrigger>>();
@@ -47,12 +78,12 @@ public final class PlanJournalConverter {
                 step.index(),
                 step.name(),
                 step.type(),
-                step.roles(),
+                roles,
                 actions,
                 step.commits(),
                 step.rollsBack(),
                 step.question(),
-                step.barrier(),
+                barrier,
                 triggers.isEmpty() ? Optional.empty() : Optional.of(triggers),
                 guards.isEmpty() ? Optional.empty() : Optional.of(guards));
     }

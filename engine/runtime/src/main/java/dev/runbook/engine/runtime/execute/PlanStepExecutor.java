@@ -53,6 +53,7 @@ final class PlanStepExecutor {
     private final NodeLockRequest claim;
     private final NodeJournalReconciler nodeJournals;
     private final StepRunner runner;
+    private final StageResultCollector collector;
     private final ConfirmationPrompter operator;
     private final EditedFileGuard files;
     private final Map<String, RunOutcome.UnresolvedAction> unclaimedHosts;
@@ -69,6 +70,7 @@ final class PlanStepExecutor {
             NodeJournalReconciler nodeJournals,
             ConfirmationPrompter operator,
             EditedFileGuard files,
+            StageResultCollector collector,
             Map<String, RunOutcome.UnresolvedAction> unclaimedHosts) {
         this.files = files;
         this.operator = operator;
@@ -80,7 +82,8 @@ final class PlanStepExecutor {
         this.interrupt = interrupt;
         this.claim = claim;
         this.nodeJournals = nodeJournals;
-        this.runner = new StepRunner(fleet, log, clock, interrupt, claim.run(), claim.epoch());
+        this.runner = new StepRunner(fleet, log, clock, interrupt, claim.run(), claim.epoch(), collector);
+        this.collector = collector;
     }
 
     /**
@@ -92,10 +95,19 @@ final class PlanStepExecutor {
         record RollbackRequiredResult(StopCause cause) implements ExecutionResult {}
     }
 
+    /** Executes the remaining steps when a process starts, after the checks that a pause has made stale. */
     ExecutionResult run(RunPlan plan) {
         files.recordInitialVersions(listActiveHosts());
-        var stepsToRepeat = StaleCheckFinder.findStaleSteps(plan, log.state());
-        for (int at = 0; at < plan.steps().size(); ) {
+        return run(plan, 0, StaleCheckFinder.findStaleSteps(plan, log.state()));
+    }
+
+    /** Executes the remaining steps of the newest stage. */
+    ExecutionResult runNewestStage(RunPlan plan) {
+        return run(plan, plan.stages().getLast().firstStep(), List.of());
+    }
+
+    private ExecutionResult run(RunPlan plan, int firstStep, List<RunPlan.Step> stepsToRepeat) {
+        for (int at = firstStep; at < plan.steps().size(); ) {
             var steps = findNextStepGroup(plan, at);
             at += steps.size();
             var step = steps.getFirst();
@@ -106,7 +118,7 @@ final class PlanStepExecutor {
             if (earlyResult.isPresent()) {
                 return earlyResult.get();
             }
-            if (step.roles().contains(StepExecutionRole.SERIAL) && firstFailure.isPresent()) {
+            if (step.roles().contains(StepExecutionRole.SERIAL) && firstFailure.isPresent() && !isCleanup()) {
                 // Stop after a failure in a serial block even if the run is committed, so that the failure is not
                 // repeated on more hosts.
                 break;
@@ -129,7 +141,7 @@ final class PlanStepExecutor {
         }
         var steps = plan.steps().subList(from, to);
         boolean fresh = steps.stream().noneMatch(step -> log.state().steps().containsKey(step.index()));
-        return fresh && !isCommitted() ? steps : steps.subList(0, 1);
+        return fresh && !isForwardOnly() ? steps : steps.subList(0, 1);
     }
 
     private Set<String> listActiveHosts() {
@@ -138,19 +150,24 @@ final class PlanStepExecutor {
         return hosts;
     }
 
-    private boolean isCommitted() {
-        return log.state().phase() == RunState.RunPhase.COMMITTED;
+    /** Returns whether a failure only drops its host, because the steps cannot start a rollback. */
+    private boolean isForwardOnly() {
+        return log.state().phase() == RunState.RunPhase.COMMITTED || isCleanup();
+    }
+
+    private boolean isCleanup() {
+        return log.state().phase() == RunState.RunPhase.BACKWARD;
     }
 
     private Optional<ExecutionResult> runStepGroup(RunPlan plan, List<RunPlan.Step> steps) {
         var step = steps.getFirst();
-        boolean committed = isCommitted();
+        boolean forwardOnly = isForwardOnly();
         var before = "interrupted before step " + (step.index() + 1);
         if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW) {
             return Optional.of(new ExecutionResult.FinishedResult(
                     new RunOutcome.InterruptedOutcome(new StopCause.StopRequested(before))));
         }
-        if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.ROLL_BACK && !committed) {
+        if (interrupt.requestedMode() == RunCancellationSignal.CancellationMode.ROLL_BACK && !forwardOnly) {
             return Optional.of(new ExecutionResult.RollbackRequiredResult(new StopCause.StopRequested(before)));
         }
         var unconfirmed = step.question().flatMap(question -> confirmStep(plan, step, question));
@@ -165,7 +182,7 @@ final class PlanStepExecutor {
         if (failures.isEmpty()) {
             return Optional.empty();
         }
-        if (!committed) {
+        if (!forwardOnly) {
             var cause = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE
                     ? failures.values().iterator().next()
                     : new StopCause.StopRequested("interrupted during " + describeStep(step));
@@ -176,7 +193,7 @@ final class PlanStepExecutor {
             return Optional.of(new ExecutionResult.FinishedResult(new RunOutcome.InterruptedOutcome(
                     new StopCause.StopRequested("interrupted during " + describeStep(step)))));
         }
-        // A run cannot be rolled back after its commit step, so it continues on the remaining hosts.
+        // After the commit step and in a cleanup stage, the run continues on the remaining hosts.
         firstFailure = firstFailure.or(() -> failures.values().stream().findFirst());
         failures.forEach((host, cause) -> unresolvedActions.add(toUnresolvedAction(host, step, cause)));
         droppedHosts.addAll(failures.keySet());
@@ -188,9 +205,9 @@ final class PlanStepExecutor {
         var response = operator.confirm(question);
         boolean isAnsweredInAdvance = response.isDone();
         if (!awaitConfirmation(response, question.limit())) {
-            return Optional.of(handleDeclinedConfirmation(step, isCommitted()));
+            return Optional.of(handleDeclinedConfirmation(step, isForwardOnly()));
         }
-        if (isAnsweredInAdvance) {
+        if (isAnsweredInAdvance || isCleanup()) {
             return Optional.empty();
         }
         // Stop instead of rolling back, because the user must decide whether to keep the edit.
@@ -241,17 +258,17 @@ final class PlanStepExecutor {
         }
     }
 
-    private ExecutionResult handleDeclinedConfirmation(RunPlan.Step step, boolean committed) {
+    private ExecutionResult handleDeclinedConfirmation(RunPlan.Step step, boolean forwardOnly) {
         var cause = new StopCause.StopRequested(
                 interrupt.requestedMode() == RunCancellationSignal.CancellationMode.NONE
                         ? describeStep(step) + " was not confirmed"
                         : "interrupted during " + describeStep(step));
-        return stopOrRollBack(step, cause, committed);
+        return stopOrRollBack(step, cause, forwardOnly);
     }
 
-    private ExecutionResult stopOrRollBack(RunPlan.Step step, StopCause cause, boolean committed) {
+    private ExecutionResult stopOrRollBack(RunPlan.Step step, StopCause cause, boolean forwardOnly) {
         boolean stop = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
-                || committed
+                || forwardOnly
                 || !step.rollsBack();
         return stop
                 ? new ExecutionResult.FinishedResult(new RunOutcome.InterruptedOutcome(cause))
@@ -274,8 +291,12 @@ final class PlanStepExecutor {
                 unresolvedActions.add(describeSkippedStep(host, step));
             }
         });
-        var scope = isCommitted() ? StepRunner.FailureScope.PER_HOST : StepRunner.FailureScope.ALL_HOSTS;
+        boolean isJudged = step.roles().contains(RunPlan.JUDGED);
+        var scope = isForwardOnly() || isJudged ? StepRunner.FailureScope.PER_HOST : StepRunner.FailureScope.ALL_HOSTS;
         var failures = runner.execute(pending, scope, log::write);
+        if (isJudged && !mayHaveCancelledActions()) {
+            failures.keySet().removeIf(host -> collector.hasKnownOutcome(step, host));
+        }
         files.recordVersionsAfter(List.of(step), listActiveHosts());
         if (failures.isEmpty()
                 && droppedHosts.stream().allMatch(host -> step.actionsOn(host).isEmpty())) {
@@ -284,12 +305,24 @@ final class PlanStepExecutor {
         return failures;
     }
 
+    private boolean mayHaveCancelledActions() {
+        return switch (interrupt.requestedMode()) {
+            case NONE -> false;
+            case ROLL_BACK -> !isForwardOnly();
+            case STOP_NOW -> true;
+        };
+    }
+
     /**
      * Records the start of a step in the journal of every host, if another machine would need that record to take over
      * the run. Of steps that start together, the last is recorded, because a lost host may have reached any of them.
      */
     private void recordStepStartOnHosts(List<RunPlan.Step> steps) {
         var step = steps.getLast();
+        if (isCleanup()
+                || ReconstructedJournal.isAnnouncedByItsStage(log.state().plan().orElseThrow(), step)) {
+            return;
+        }
         boolean changes = steps.stream()
                 .flatMap(each -> each.actions().values().stream())
                 .flatMap(List::stream)
@@ -352,6 +385,9 @@ final class PlanStepExecutor {
         var indexes = new TreeMap<String, List<Integer>>();
         for (var host : step.actions().keySet()) {
             markRollbackOnlyActionsDone(step.index(), state, host);
+            if (collector.hasFailureToJudge(step.index(), state, host)) {
+                continue;
+            }
             var hostActions = repeated
                     ? PendingAction.listNonRollbackActions(step.index(), state, host)
                     : PendingAction.findRemainingActions(
@@ -371,7 +407,11 @@ final class PlanStepExecutor {
             }
             if (!hostActions.isEmpty()) {
                 pending.put(host, hostActions);
-                indexes.put(host, hostActions.stream().map(PendingAction::index).toList());
+                // A failure in a cleanup stage is final, so the action must keep its status.
+                if (!(isCleanup() && droppedHosts.contains(host))) {
+                    indexes.put(
+                            host, hostActions.stream().map(PendingAction::index).toList());
+                }
             }
         }
         if (before.isPresent() && !indexes.isEmpty()) {

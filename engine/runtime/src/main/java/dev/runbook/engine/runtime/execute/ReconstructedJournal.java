@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Reconstructs a run's lost local journal from the journals on the hosts. If any host has started a step, then every
@@ -115,7 +116,7 @@ final class ReconstructedJournal {
         int confirmed = Math.max(lastOnHost, findLastCheckpointSeenBy(host));
         return plan.steps().stream()
                 .filter(step -> step.index() > confirmed && step.index() < completed)
-                .filter(step -> !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE))
+                .filter(step -> !step.toleratesFailure())
                 .filter(step -> step.triggersOn(host).isEmpty())
                 .filter(step -> step.actionsOn(host).stream().anyMatch(ReconstructedJournal::isAlwaysRecorded))
                 .findFirst()
@@ -162,12 +163,33 @@ final class ReconstructedJournal {
         return action.hasEffectToUndo() && !action.isTransfer();
     }
 
-    private static int findLastStepWithAction(NodeJournal journal) {
+    /** Ignores cleanup steps, which do not prove that earlier steps have finished. */
+    private int findLastStepWithAction(NodeJournal journal) {
+        int limit = plan.hasLastStage() ? Integer.MAX_VALUE : plan.countForwardSteps();
+        return streamStepsWithAction(journal).filter(step -> step < limit).max().orElse(-1);
+    }
+
+    /** Returns whether a host has executed a step that the plan does not have. */
+    static boolean hasActionBeyond(RunPlan plan, NodeJournal journal) {
+        return streamStepsWithAction(journal)
+                .anyMatch(step -> step >= plan.steps().size());
+    }
+
+    private static IntStream streamStepsWithAction(NodeJournal journal) {
         return journal.records().stream()
                 .filter(record -> isActionRecord(record) && !ActionSequenceNumbers.isUndo(record.number()))
-                .mapToInt(record -> ActionSequenceNumbers.toStepIndex(record.number()))
-                .max()
-                .orElse(-1);
+                .mapToInt(record -> ActionSequenceNumbers.toStepIndex(record.number()));
+    }
+
+    /**
+     * Returns whether a step counts as started once the hosts have its stage, which saves the request for its start note.
+     * A checkpoint and a commit are excluded, because their start has an effect.
+     */
+    static boolean isAnnouncedByItsStage(RunPlan plan, RunPlan.Step step) {
+        return step.index() > 0
+                && step.index() == plan.findNewestForwardStage().firstStep()
+                && !step.isCheckpoint()
+                && !step.commits();
     }
 
     /**
@@ -230,6 +252,10 @@ final class ReconstructedJournal {
                             "an earlier controller started the rollback, according to the journals on the hosts"),
                     stop.map(_ -> new RollbackScope(stop, List.of(), List.of())),
                     Optional.empty()));
+            for (var cleanup :
+                    plan.steps().subList(plan.countForwardSteps(), plan.steps().size())) {
+                events.add(cleanup.toWriteAheadEvent(at));
+            }
             startedSteps.reversed().stream()
                     .filter(step -> !step.commits())
                     .takeWhile(step -> !step.isCheckpoint() && step.index() > stop.orElse(-1))
@@ -259,7 +285,7 @@ final class ReconstructedJournal {
         return findLastStepWithAction(journal) == step.index()
                 && RunProgressJournalEntries.findLastStep(List.of(journal)) <= step.index()
                 && !journal.hasEntryWithText(COMMIT_NOTE)
-                && !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE)
+                && !step.toleratesFailure()
                 && step.triggersOn(host).isEmpty()
                 && NodeJournalReconciler.hasIncompleteAction(step, host, journal);
     }
@@ -287,14 +313,18 @@ final class ReconstructedJournal {
         return journals.values().stream().anyMatch(journal -> journal.hasEntryWithText(text));
     }
 
+    /** A host gets a stage only after every host has finished the earlier stages. */
     private int findLastBarrier(int step) {
-        return step < 0 || step >= plan.steps().size()
+        int barrier = step < 0 || step >= plan.steps().size()
                 ? step
                 : plan.steps().get(step).barrier().orElse(step);
+        return Math.max(barrier, plan.findNewestForwardStage().firstStep());
     }
 
     private void addCompletionEvents(RunPlan.Step step, List<RunEvent> events) {
-        step.actions().forEach((host, actions) -> {
+        // A judged step may have failed, so only the records on its hosts can tell the results.
+        var succeeded = step.roles().contains(RunPlan.JUDGED) ? Map.<String, List<Action>>of() : step.actions();
+        succeeded.forEach((host, actions) -> {
             for (int index = 0; index < actions.size(); index++) {
                 var journal = journals.get(host);
                 boolean alreadyDone = actions.get(index).direction().appliesToNormalRun()
@@ -314,7 +344,8 @@ final class ReconstructedJournal {
     }
 
     private boolean hasRollbackStarted() {
-        return journals.values().stream().anyMatch(ReconstructedJournal::containsRollbackStart);
+        return journals.values().stream().anyMatch(ReconstructedJournal::containsRollbackStart)
+                || plan.stages().getLast().kind() == RunPlan.StageKind.CLEANUP;
     }
 
     /** Returns whether a host's journal has a commit record that has not been revoked. */
@@ -337,10 +368,14 @@ final class ReconstructedJournal {
     /** Returns the index of the last step that is recorded in any host's journal, or -1 if there is none. */
     private int findLastStartedStep() {
         int lastWithAction = journals.values().stream()
-                .mapToInt(ReconstructedJournal::findLastStepWithAction)
+                .mapToInt(this::findLastStepWithAction)
                 .max()
                 .orElse(-1);
-        return Math.max(lastWithAction, RunProgressJournalEntries.findLastStep(journals.values()));
+        int first = plan.findNewestForwardStage().firstStep();
+        boolean isAnnounced = first < plan.countForwardSteps()
+                && isAnnouncedByItsStage(plan, plan.steps().get(first));
+        int lastRecorded = Math.max(lastWithAction, RunProgressJournalEntries.findLastStep(journals.values()));
+        return Math.max(lastRecorded, isAnnounced ? first : first - 1);
     }
 
     /**

@@ -1,17 +1,18 @@
 package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Effect;
-import dev.runbook.api.model.RunTimeExpression;
-import dev.runbook.engine.jinja.RunTimeEvaluator;
+import dev.runbook.api.model.OperationFailure;
 import dev.runbook.engine.runtime.journal.RollbackScope;
 import dev.runbook.engine.runtime.journal.RollbackScope.Verdict;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.runtime.journal.StepState;
-import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.runtime.journal.StepVerdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -20,22 +21,32 @@ import java.util.TreeSet;
  *
  * @param wasCancelled whether the user has stopped the run, which terminates the commands that are running
  */
-record RollbackScopeFinder(NodeSet fleet, RunState state, String run, StopCause cause, boolean wasCancelled) {
+record RollbackScopeFinder(RunState state, StopCause cause, boolean wasCancelled) {
     /** The words with which commands.sh reports a command that has left no exit status. */
     private static final String UNKNOWN_OUTCOME = "its outcome is unknown";
+
+    static boolean reportsLostExitStatus(OperationFailure failure) {
+        return failure.summary().contains(UNKNOWN_OUTCOME);
+    }
 
     /** Returns the scope, or empty if no command without an undo has started since the last checkpoint. */
     Optional<RollbackScope> findScope() {
         // A rollback that is continued never goes further than it has announced.
         var stop = state.findStoppingCommand();
         int firstUndone = findFirstUndoneStep();
+        var verdicts = state.collectVerdicts();
+        boolean hasCleanupCommand = false;
         var commands = new ArrayList<RollbackScope.Command>();
         for (var entry : state.stepsAfterLastCheckpoint().descendingMap().entrySet()) {
             int number = entry.getKey();
             if (number < stop.orElse(-1)) {
                 break;
             }
-            var found = judgeCommands(number, entry.getValue());
+            var found = judgeCommands(number, entry.getValue(), verdicts.getOrDefault(number, Map.of()));
+            if (entry.getValue().isCleanup()) {
+                hasCleanupCommand |= !found.isEmpty();
+                continue;
+            }
             commands.addAll(0, found);
             if (number < firstUndone
                     && found.stream().anyMatch(command -> command.verdict().isChange())) {
@@ -43,14 +54,14 @@ record RollbackScopeFinder(NodeSet fleet, RunState state, String run, StopCause 
             }
         }
         var notes = state.rollbackScope().map(RollbackScope::notes).orElse(List.of());
-        return commands.isEmpty() && stop.isEmpty()
+        return commands.isEmpty() && stop.isEmpty() && !hasCleanupCommand
                 ? Optional.empty()
                 : Optional.of(new RollbackScope(stop, commands, notes));
     }
 
     /** A command that an earlier process has passed cannot stop the rollback, even if its result is unreadable now. */
     private int findFirstUndoneStep() {
-        for (var entry : state.undoableSteps().entrySet()) {
+        for (var entry : state.withoutFloor().undoableSteps().entrySet()) {
             for (var statuses : entry.getValue().statuses().values()) {
                 if (statuses.contains(ActionStatus.UNDONE)) {
                     return entry.getKey();
@@ -60,7 +71,7 @@ record RollbackScopeFinder(NodeSet fleet, RunState state, String run, StopCause 
         return Integer.MAX_VALUE;
     }
 
-    private List<RollbackScope.Command> judgeCommands(int number, StepState step) {
+    private List<RollbackScope.Command> judgeCommands(int number, StepState step, Map<String, StepVerdict> verdicts) {
         var commands = new ArrayList<RollbackScope.Command>();
         for (var host : new TreeSet<>(step.actions().keySet())) {
             var actions = step.actionsOn(host);
@@ -70,8 +81,10 @@ record RollbackScopeFinder(NodeSet fleet, RunState state, String run, StopCause 
                 var status = step.status(host, index);
                 if (command.isPresent() && status.hasBegun()) {
                     var verdict = findEarlierVerdict(number, host)
+                            .or(() -> Optional.ofNullable(verdicts.get(host)).map(RollbackScopeFinder::convertVerdict))
                             .orElseGet(() -> judge(
                                     command.get(),
+                                    step.roles().contains(RunPlan.JUDGED),
                                     status == ActionStatus.FAILED && hasLostExitStatus(number, host)
                                             ? ActionStatus.IN_DOUBT
                                             : status));
@@ -101,34 +114,25 @@ record RollbackScopeFinder(NodeSet fleet, RunState state, String run, StopCause 
         return cause instanceof StopCause.ActionFailed failed
                 && failed.step() == step
                 && failed.host().equals(host)
-                && failed.failure().summary().contains(UNKNOWN_OUTCOME);
+                && reportsLostExitStatus(failed.failure());
     }
 
-    private Verdict judge(Effect.HasNoUndo command, ActionStatus status) {
-        if (status == ActionStatus.FAILED) {
+    private static Verdict convertVerdict(StepVerdict verdict) {
+        return switch (verdict.status()) {
+            case OK -> verdict.changed() ? Verdict.CHANGED : Verdict.DECLARED_UNCHANGED;
+            case HANDLED -> verdict.changed() ? Verdict.CHANGED : Verdict.FAILED;
+            case FAILED -> Verdict.FAILED;
+        };
+    }
+
+    /** Judges a command without a verdict. The interpreter might have accepted the exit status of a judged command. */
+    private static Verdict judge(Effect.HasNoUndo command, boolean isJudged, ActionStatus status) {
+        if (status == ActionStatus.FAILED && !isJudged) {
             return Verdict.FAILED;
         }
-        var withoutResult = command.canStopRollback() ? Verdict.UNKNOWN : Verdict.DECLARED_UNCHANGED;
-        if (status == ActionStatus.IN_DOUBT) {
-            return withoutResult;
+        if (!command.canStopRollback()) {
+            return Verdict.DECLARED_UNCHANGED;
         }
-        try {
-            if (command.failedWhen().isPresent() && holds(command.failedWhen().get())) {
-                return Verdict.FAILED;
-            }
-            return command.changedWhen().isEmpty()
-                            || holds(command.changedWhen().get())
-                    ? Verdict.CHANGED
-                    : Verdict.DECLARED_UNCHANGED;
-        } catch (IllegalArgumentException resultIsUnavailable) {
-            return withoutResult;
-        }
-    }
-
-    private boolean holds(RunTimeExpression condition) {
-        var guards = new GuardEvaluator(fleet, state, run);
-        return new RunTimeEvaluator(field -> guards.readResult(field.result(), field.host()))
-                .describeFailureIfConditionIsFalse(condition)
-                .isEmpty();
+        return status == ActionStatus.IN_DOUBT ? Verdict.UNKNOWN : Verdict.CHANGED;
     }
 }

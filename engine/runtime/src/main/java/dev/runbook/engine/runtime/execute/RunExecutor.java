@@ -2,6 +2,7 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.SuggestedCommand;
+import dev.runbook.engine.runtime.journal.RollbackPass;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.ExitState;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
@@ -10,6 +11,7 @@ import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
 import java.time.Clock;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,8 +34,11 @@ public final class RunExecutor {
     private final RunCancellationSignal interrupt;
     private final NodeLockRequest claim;
     private final RunLockManager locks;
-    private final ConfirmationPrompter operator;
-    private StageSource source = StageSource.NONE;
+    private final StageRunner stages;
+
+    /** The undo that has failed on a host in an earlier pass. A later pass must not repeat that undo. */
+    private final Map<String, RunOutcome.UnresolvedAction> failedUndos = new TreeMap<>();
+
     private boolean superseded;
 
     /** Whether the user asked to end the run. If so, the run ends instead of pausing at its last checkpoint. */
@@ -55,13 +61,13 @@ public final class RunExecutor {
             RunState state,
             Predicate<NodeLockRequest> hasRunEnded,
             ConfirmationPrompter operator) {
-        this.operator = operator;
         this.fleet = fleet;
         this.log = new RunEventRecorder(journal, observer, state, fleet::disconnect, fleet::cancel);
         this.clock = clock;
         this.interrupt = interrupt;
         this.claim = claim;
         this.locks = new RunLockManager(fleet, claim, hasRunEnded);
+        this.stages = new StageRunner(fleet, log, clock, interrupt, claim, locks, operator);
         state.plan().ifPresent(locks::requireActions);
         interrupt.addListener(this::cancelInterruptibleActions);
     }
@@ -117,7 +123,7 @@ public final class RunExecutor {
 
     /** Sets the source of further stages. Without one, a run can only finish its last stage or roll back. */
     public void setStageSource(StageSource source) {
-        this.source = source;
+        stages.setSource(source);
     }
 
     /** Executes a plan of one stage, like {@link #applyStages}. */
@@ -175,7 +181,10 @@ public final class RunExecutor {
                 call,
                 Optional.of(claim.owner()));
         log.write(began);
-        var planned = PlanJournalConverter.toJournalRecord(plan, clock.instant());
+        var planned = PlanJournalConverter.toJournalRecord(first, 0, /* isCleanup= */ false, clock.instant());
+        if (!first.last() && plan.steps().stream().anyMatch(PlannedStep::commits)) {
+            throw new IllegalArgumentException("only the last stage can commit");
+        }
         var text = RunOwnershipTransfer.splitPlan(fleet, began, planned);
         boolean queriesHosts = finalCheck.requiresHostQueries();
         var refused = locks.acquire(
@@ -194,10 +203,7 @@ public final class RunExecutor {
         }
         log.write(planned);
         refused = queriesHosts ? locks.storeOnAllHosts(text) : List.of();
-        return finishRun(
-                refused.isEmpty()
-                        ? executeRemainingSteps(planned.plan(), new NodeJournalReconciler(Map.of(), 1))
-                        : new RunOutcome.NotStartedOutcome(refused));
+        return finishRun(refused.isEmpty() ? executeRemainingSteps() : new RunOutcome.NotStartedOutcome(refused));
     }
 
     /**
@@ -223,6 +229,10 @@ public final class RunExecutor {
                         _ -> continueUnlessFileWasEdited(this::retryFromCheckpoint));
             case NEW, FORWARD, COMMITTING, COMMITTED -> {
                 var plan = log.state().plan();
+                var obstacle = plan.flatMap(_ -> stages.findObstacle());
+                if (obstacle.isPresent()) {
+                    yield refuseToContinue(obstacle.get());
+                }
                 yield plan.isEmpty()
                         // The previous process stopped before it wrote the plan to the journal, so no action has run.
                         ? lockAndRollBack(
@@ -237,13 +247,21 @@ public final class RunExecutor {
                                 nodeJournals -> findRebootRequiringRollback(nodeJournals)
                                                 .isPresent()
                                         ? List.of()
-                                        : UnknownOutcomeAction.findAll(log.state(), nodeJournals),
+                                        : stages.findUndecidedCommands(),
                                 nodeJournals -> findRebootRequiringRollback(nodeJournals)
                                         .map(this::rollBackAfterPause)
-                                        .orElseGet(() -> continueUnlessFileWasEdited(
-                                                () -> executeRemainingSteps(plan.get(), nodeJournals))));
+                                        .orElseGet(() -> continueUnlessFileWasEdited(this::executeRemainingSteps)));
             }
         };
+    }
+
+    private RunOutcome refuseToContinue(String reason) {
+        return new RunOutcome.NotStartedOutcome(List.of(new RunOutcome.UnresolvedAction(
+                "this machine",
+                "resume",
+                "plan the remaining tasks",
+                OperationFailure.of(reason + ". To end the run, use "
+                        + SuggestedCommand.of("rollback", claim.run()).inBackticks()))));
     }
 
     private RunOutcome continueUnlessFileWasEdited(Supplier<RunOutcome> work) {
@@ -266,7 +284,7 @@ public final class RunExecutor {
         if (!endRequested && log.state().findLastCheckpoint().isPresent()) {
             createEditedFileGuard().rememberEdits(listAvailableHosts());
         }
-        return runRollback(cause);
+        return finishStages(stages.prepareRollback(cause));
     }
 
     /**
@@ -293,11 +311,14 @@ public final class RunExecutor {
                     checkpoint);
         }
         log.write(new RunEvent.RetryBegan(clock.instant(), claim.epoch()));
-        return executeRemainingSteps(plan, new NodeJournalReconciler(Map.of(), claim.epoch()));
+        stages.setEarlierProgress(new NodeJournalReconciler(Map.of(), claim.epoch()), List.of());
+        return executeRemainingSteps();
     }
 
     private RunOutcome stopAtCheckpoint(StopCause cause, int checkpoint) {
-        boolean pauses = !endRequested && log.state().findStoppingCommand().isEmpty();
+        boolean pauses = !endRequested
+                && log.state().findStoppingCommand().isEmpty()
+                && log.state().canRetryFromCheckpoint();
         var keptSteps = log.state().plan().orElseThrow().steps().subList(0, checkpoint + 1);
         RetainedPathArchiver.archive(keptSteps, fleet, claim, log.observer());
         // Ignore failures to write the journal note. If no host has the note, a later controller only repeats the
@@ -347,6 +368,7 @@ public final class RunExecutor {
      */
     public RunOutcome rollBackSupersededRun(StopCause cause) {
         superseded = true;
+        stages.setSource(StageSource.unavailable("a later run has replaced the cluster"));
         return rollBack(cause);
     }
 
@@ -401,6 +423,7 @@ public final class RunExecutor {
         }
         nodeJournals.resolveInDoubtActions(log.state(), clock.instant()).forEach(log::write);
         recordUserDecisions(decisions, nodeJournals);
+        stages.setEarlierProgress(nodeJournals, decisions);
         var undecided = inDoubtActions.apply(nodeJournals);
         var outcome =
                 undecided.isEmpty() ? work.apply(nodeJournals) : new RunOutcome.DecisionRequiredOutcome(undecided);
@@ -466,39 +489,80 @@ public final class RunExecutor {
         }
     }
 
-    private RunOutcome executeRemainingSteps(RunPlan plan, NodeJournalReconciler nodeJournals) {
-        return switch (new PlanStepExecutor(
-                        fleet,
-                        log,
-                        clock,
-                        interrupt,
-                        claim,
-                        nodeJournals,
-                        operator,
-                        new EditedFileGuard(fleet, claim, log, plan),
-                        locks.lockFailuresByHost())
-                .run(plan)) {
-            case PlanStepExecutor.ExecutionResult.FinishedResult(var outcome) -> outcome;
-            case PlanStepExecutor.ExecutionResult.RollbackRequiredResult(var cause) -> runRollback(cause);
+    private RunOutcome executeRemainingSteps() {
+        return finishStages(stages.runForward());
+    }
+
+    /** Alternates between passes of the rollback and cleanup stages until the run has an outcome. */
+    private RunOutcome finishStages(StageRunner.Ending ending) {
+        return switch (ending) {
+            case StageRunner.Ending.Finished(var outcome) -> outcome;
+            case StageRunner.Ending.RollBack(var cause, var pass) -> {
+                boolean isPassOver = pass.isPresent()
+                        && pass.get().stageCount()
+                                < log.state().plan().orElseThrow().stages().size();
+                var outcome = isPassOver ? Optional.<RunOutcome>empty() : runRollbackPass(cause, pass);
+                yield outcome.orElseGet(() -> finishStages(stages.runCleanup(cause)));
+            }
         };
     }
 
-    private RunOutcome runRollback(StopCause cause) {
+    /** Returns the outcome of the run, or empty if cleanup stages follow the pass. */
+    private Optional<RunOutcome> runRollbackPass(StopCause cause, Optional<RollbackPass> pass) {
         if (log.state().phase() == RunState.RunPhase.PAUSED) {
-            return stopAtCheckpoint(cause, log.state().findLastCheckpoint().orElseThrow());
+            return Optional.of(
+                    stopAtCheckpoint(cause, log.state().findLastCheckpoint().orElseThrow()));
         }
         boolean wasCancelled = interrupt.requestedMode() != RunCancellationSignal.CancellationMode.NONE;
+        var at = clock.instant();
+        var judged = log.state()
+                .applyEvent(new RunEvent.RollbackBegan(at, cause, log.state().rollbackScope(), pass));
         var began = new RunEvent.RollbackBegan(
-                clock.instant(),
-                cause,
-                new RollbackScopeFinder(fleet, log.state(), claim.run(), cause, wasCancelled).findScope(),
-                Optional.empty());
+                at, cause, new RollbackScopeFinder(judged, cause, wasCancelled).findScope(), pass);
         var denied = log.state().phase() == RunState.RunPhase.BACKWARD
                 ? Optional.<String>empty()
-                : new RollbackPrecheck(fleet).findRollbackBlocker(log.state().applyEvent(began));
+                : new RollbackPrecheck(fleet)
+                        .findRollbackBlocker(log.state().applyEvent(began).withoutFloor());
         if (denied.isPresent()) {
-            return new RunOutcome.InterruptedOutcome(cause, denied);
+            return Optional.of(new RunOutcome.InterruptedOutcome(cause, denied));
         }
+        announceRollback(began);
+        var result = undoSteps();
+        boolean isStopped = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW;
+        boolean isFinalPass = pass.flatMap(RollbackPass::floor).isEmpty();
+        if (isFinalPass && result.isComplete()) {
+            return Optional.of(finishRollback(cause));
+        }
+        if (isStopped) {
+            return Optional.of(new RunOutcome.InterruptedOutcome(cause));
+        }
+        if (isFinalPass) {
+            return Optional.of(new RunOutcome.ManualInterventionOutcome(
+                    cause, false, result.unresolvedActions(), result.unreachable()));
+        }
+        for (var action : result.unresolvedActions()) {
+            if (result.unreachable().contains(action.host())) {
+                stages.excludeFromCleanup(action);
+            } else {
+                failedUndos.put(action.host(), action);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private RunOutcome finishRollback(StopCause cause) {
+        var plan = log.state().plan().orElse(new RunPlan(List.of()));
+        if (plan.countForwardSteps() < plan.steps().size()) {
+            RetainedPathArchiver.archive(
+                    plan.steps().subList(plan.countForwardSteps(), plan.steps().size()), fleet, claim, log.observer());
+        }
+        var checkpoint = log.state().findLastKeptStep();
+        return checkpoint.isPresent()
+                ? stopAtCheckpoint(cause, checkpoint.get())
+                : RunOutcome.RolledBackOutcome.of(cause, log.state());
+    }
+
+    private void announceRollback(RunEvent.RollbackBegan began) {
         // A host that was lost during the commit may have stored its commit record, which must no longer count.
         boolean wasCommitting = log.state().phase() == RunState.RunPhase.COMMITTING;
         log.write(began);
@@ -509,21 +573,30 @@ public final class RunExecutor {
         }
         // A host that returns later must learn of the rollback, even if the other hosts had nothing to undo.
         if (wasCommitting
+                || began.pass().isPresent()
                 || !locks.lockFailuresByHost().isEmpty()
                 || log.state().undoableSteps().values().stream()
                         .anyMatch(step -> RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles()))) {
             // Ignore unreachable hosts here, because the rollback reports them.
             var _ = locks.appendNoteOnAllHosts(ReconstructedJournal.ROLLBACK_NOTE);
         }
+    }
+
+    /** Undoes the steps of the current pass, with a second try on the hosts that were lost and have returned. */
+    private RollbackRunner.RollbackResult undoSteps() {
         var rollback = new RollbackRunner(fleet, log, clock, interrupt, claim, superseded);
-        var result = rollback.run(log.state(), locks.lockFailuresByHost());
+        var skipped = new TreeMap<>(failedUndos);
+        skipped.putAll(locks.lockFailuresByHost());
+        var result = rollback.run(log.state(), skipped);
+        var lost = new HashSet<>(result.unreachable());
+        lost.removeAll(failedUndos.keySet());
         var reconnectedHosts = interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
                 ? Set.<String>of()
-                : locks.retryAcquire(result.unreachable());
+                : locks.retryAcquire(lost);
         // Remember which hosts responded during the first rollback attempt. The retry runs only on the hosts that have
         // reconnected, and would wrongly report all other hosts as unreachable.
         var reachable = new HashSet<>(result.unresolvedByHost().keySet());
-        reachable.removeAll(result.unreachable());
+        reachable.removeAll(lost);
         if (!reconnectedHosts.isEmpty()) {
             new NodeJournalReconciler(
                             locks.readJournals(reconnectedHosts), log.state().attempt())
@@ -531,19 +604,11 @@ public final class RunExecutor {
                     .forEach(log::write);
             result = rollback.run(log.state(), result.getUnresolvedExcluding(reconnectedHosts));
         }
-        if (result.isComplete()) {
-            var checkpoint = log.state().findLastKeptStep();
-            return checkpoint.isPresent()
-                    ? stopAtCheckpoint(cause, checkpoint.get())
-                    : RunOutcome.RolledBackOutcome.of(cause, log.state());
-        }
         var unreachable = new HashSet<>(result.unreachable());
         unreachable.removeAll(reachable);
         // A new run must also leave out the lost hosts that have nothing to undo.
         unreachable.addAll(locks.lockFailuresByHost().keySet());
-        return interrupt.requestedMode() == RunCancellationSignal.CancellationMode.STOP_NOW
-                ? new RunOutcome.InterruptedOutcome(cause)
-                : new RunOutcome.ManualInterventionOutcome(cause, false, result.unresolvedActions(), unreachable);
+        return new RollbackRunner.RollbackResult(result.unresolvedByHost(), unreachable, result.reachedAllSteps());
     }
 
     private RunOutcome finishRun(RunOutcome outcome) {

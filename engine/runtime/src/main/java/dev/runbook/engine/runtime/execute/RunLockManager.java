@@ -143,7 +143,7 @@ final class RunLockManager {
             String host, int records, Optional<NodeLockRequest.RunMetadataFile> text) throws NodeUnreachableException {
         if (requiredPlanDigest.isPresent()
                 && fleet.node(host).hasPersistentLockAndJournal()
-                && !requiredPlanDigest.equals(RunOwnershipTransfer.readStoredPlanDigest(fleet, host, claim.run()))) {
+                && !RunOwnershipTransfer.hasStoredPlan(fleet, host, claim.run(), requiredPlanDigest.get())) {
             return Optional.of(createLockFailure(
                     host,
                     "run " + claim.run()

@@ -17,9 +17,9 @@ import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * plan and the journal that each host stores.
  */
 public final class RunOwnershipTransfer {
-    private static final String PLAN = "plan";
+    static final String PLAN = "plan";
 
     private RunOwnershipTransfer() {}
 
@@ -100,6 +100,14 @@ public final class RunOwnershipTransfer {
         return readPlanFile(fleet.node(host), run).map(file -> file.computeSha256(host));
     }
 
+    /** Returns whether a host stores the plan with the given SHA-256, possibly followed by further stages. */
+    public static boolean hasStoredPlan(NodeSet fleet, String host, String run, String sha256)
+            throws NodeUnreachableException {
+        return readPlanFile(fleet.node(host), run)
+                .filter(file -> file.listStageDigests(host).contains(sha256))
+                .isPresent();
+    }
+
     private static Optional<HostPlanFile> readPlanFile(Node node, String run) throws NodeUnreachableException {
         // The stored plan is empty if the run failed to acquire its locks.
         return node.readRunFile(run, PLAN).filter(kept -> !kept.isEmpty()).map(HostPlanFile::new);
@@ -123,10 +131,39 @@ public final class RunOwnershipTransfer {
      * @throws IOException if the stored plan is corrupt
      */
     public static Optional<StoredPlan> collectStoredPlan(NodeSet fleet, String run, String sha256) throws IOException {
+        return joinPlanFiles(limitPlanFiles(readPlanFiles(fleet, run), sha256), run);
+    }
+
+    /**
+     * Like {@link #collectStoredPlan}, but returns the stages that all reachable hosts with that plan share. A forward stage
+     * that one of them lacks has not started.
+     */
+    public static Optional<StoredPlan> collectSharedStages(NodeSet fleet, String run, String sha256)
+            throws IOException {
         var files = readPlanFiles(fleet, run);
-        files.entrySet()
-                .removeIf(file -> !file.getValue().computeSha256(file.getKey()).equals(sha256));
-        return joinPlanFiles(List.copyOf(files.values()), run);
+        return joinPlanFiles(limitPlanFiles(files, findSharedDigest(files, sha256)), run);
+    }
+
+    private static List<HostPlanFile> limitPlanFiles(Map<String, HostPlanFile> files, String sha256) {
+        var limited = new ArrayList<HostPlanFile>();
+        files.forEach((host, file) -> file.limitTo(host, sha256).ifPresent(limited::add));
+        return limited;
+    }
+
+    /** Returns the digest of the newest stage that all files have whose first stage is that of the given plan. */
+    private static String findSharedDigest(Map<String, HostPlanFile> files, String sha256) {
+        var chains = new ArrayList<List<String>>();
+        files.forEach((host, file) -> chains.add(file.listStageDigests(host)));
+        var shared = new ArrayList<>(chains.stream()
+                .filter(chain -> chain.contains(sha256))
+                .findFirst()
+                .orElse(List.of(sha256)));
+        for (var chain : chains) {
+            if (chain.getFirst().equals(shared.getFirst())) {
+                shared.retainAll(Set.copyOf(chain));
+            }
+        }
+        return shared.getLast();
     }
 
     private static Optional<StoredPlan> joinPlanFiles(List<HostPlanFile> files, String run) throws IOException {
@@ -197,7 +234,7 @@ public final class RunOwnershipTransfer {
     public static TakeoverResult takeOver(NodeSet fleet, StoredPlan storedPlan, String owner, Clock clock) {
         var run = storedPlan.began().run();
         var since = clock.instant();
-        var copies = readPlanDigests(fleet, run);
+        var copies = readPlanFiles(fleet, run);
         var mismatches = findPlanMismatches(copies, storedPlan);
         if (!mismatches.isEmpty()) {
             return new TakeoverResult.RejectedTakeover(mismatches);
@@ -211,6 +248,10 @@ public final class RunOwnershipTransfer {
         }
         // Read the host journals again, because the previous process may have been active until it lost its locks.
         var journals = locks.readJournals();
+        var omitted = findOmittedStages(fleet, storedPlan, journals);
+        if (!omitted.isEmpty()) {
+            return new TakeoverResult.RejectedTakeover(omitted);
+        }
         var rebuilt = new ReconstructedJournal(
                 storedPlan.planned().plan(), listHostsWithJournal(fleet, storedPlan), journals, since);
         if (rebuilt.determineCommitStatus() == ReconstructedJournal.CommitStatus.UNKNOWN) {
@@ -233,7 +274,7 @@ public final class RunOwnershipTransfer {
         if (end.isPresent() && state.cause().isPresent()) {
             // No rollback follows that would judge the commands without an undo, and the result must name them.
             var cause = state.cause().get();
-            new RollbackScopeFinder(fleet, JournalFile.replayEvents(events), run, cause, /* wasCancelled= */ false)
+            new RollbackScopeFinder(JournalFile.replayEvents(events), cause, /* wasCancelled= */ false)
                     .findScope()
                     .filter(scope -> scope.stopStep().equals(state.findStoppingCommand()))
                     .ifPresent(scope ->
@@ -280,24 +321,50 @@ public final class RunOwnershipTransfer {
 
     /** Returns a failure for each reachable host that stores a different plan. Changes nothing. */
     public static List<RunOutcome.UnresolvedAction> findPlanMismatches(NodeSet fleet, StoredPlan storedPlan) {
-        return findPlanMismatches(readPlanDigests(fleet, storedPlan.began().run()), storedPlan);
+        return findPlanMismatches(readPlanFiles(fleet, storedPlan.began().run()), storedPlan);
     }
 
     private static List<RunOutcome.UnresolvedAction> findPlanMismatches(
-            Map<String, String> digests, StoredPlan storedPlan) {
-        return digests.keySet().stream()
-                .filter(host -> !storedPlan.sha256().equals(digests.get(host)))
+            Map<String, HostPlanFile> files, StoredPlan storedPlan) {
+        return files.keySet().stream()
+                .filter(host -> !Objects.requireNonNull(files.get(host))
+                        .listStageDigests(host)
+                        .contains(storedPlan.sha256()))
                 .map(host -> createTamperingFailure(
                         host,
                         "the plan stored on this host differs from the plan on the host specified with --from-node"))
                 .toList();
     }
 
-    /** Returns the SHA-256 of the stored plan for each reachable host that has a plan. */
-    private static Map<String, String> readPlanDigests(NodeSet fleet, String run) {
-        var digests = new LinkedHashMap<String, String>();
-        readPlanFiles(fleet, run).forEach((host, file) -> digests.put(host, file.computeSha256(host)));
-        return digests;
+    /** Checks, after the previous process is locked out, that the adopted stages include every forward stage that may have started. */
+    private static List<RunOutcome.UnresolvedAction> findOmittedStages(
+            NodeSet fleet, StoredPlan storedPlan, Map<String, NodeJournal> journals) {
+        var plan = storedPlan.planned().plan();
+        if (plan.hasLastStage() && plan.stages().size() == 1) {
+            return List.of();
+        }
+        var files = readPlanFiles(fleet, storedPlan.began().run());
+        if (!findSharedDigest(files, storedPlan.sha256()).equals(storedPlan.sha256())
+                || !findPlanMismatches(files, storedPlan).isEmpty()) {
+            return List.of(
+                    new RunOutcome.UnresolvedAction(
+                            files.keySet().iterator().next(),
+                            "takeover",
+                            "confirm the stages of the run",
+                            OperationFailure.of(
+                                    "the previous process has stored another stage since the plan was read. That process is now locked out, so repeat this command")));
+        }
+        var failures = new ArrayList<RunOutcome.UnresolvedAction>();
+        files.forEach((host, file) -> {
+            var journal = journals.get(host);
+            if (journal != null
+                    && ReconstructedJournal.hasActionBeyond(plan, journal)
+                    && (file.hasForwardStage(plan.stages().size()) || !hasRollbackStarted(journal))) {
+                failures.add(createTamperingFailure(
+                        host, "this host has executed a stage that is missing or different on one of the hosts"));
+            }
+        });
+        return failures;
     }
 
     private static Map<String, HostPlanFile> readPlanFiles(NodeSet fleet, String run) {

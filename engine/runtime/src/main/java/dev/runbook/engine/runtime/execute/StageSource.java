@@ -34,9 +34,19 @@ public interface StageSource {
      */
     Answer beginCleanup(RunState state, Set<String> unavailableHosts);
 
+    /** Returns the reason if it is already known that this source cannot answer. A resume then executes nothing. */
+    default Optional<String> findObstacle() {
+        return Optional.empty();
+    }
+
     /** Returns a source that answers every call with {@link Unavailable}. */
     static StageSource unavailable(String reason) {
         return new StageSource() {
+            @Override
+            public Optional<String> findObstacle() {
+                return Optional.of(reason);
+            }
+
             @Override
             public Answer continueAfter(RunState state, StageResults results) {
                 return new Unavailable(reason);

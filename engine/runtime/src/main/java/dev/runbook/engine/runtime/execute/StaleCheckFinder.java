@@ -23,10 +23,12 @@ final class StaleCheckFinder {
 
     /** Returns the finished steps that consist of checks and must run again before the run continues, in order. */
     static List<RunPlan.Step> findStaleSteps(RunPlan plan, RunState state) {
-        if (plan.steps().stream()
-                .filter(step -> !state.finished().contains(step.index()))
-                .noneMatch(step ->
-                        step.commits() || listNormalActions(step).stream().anyMatch(Action::changesHostState))) {
+        // A stage that is not planned yet may have changes.
+        if (plan.hasLastStage()
+                && plan.steps().stream()
+                        .filter(step -> !state.finished().contains(step.index()))
+                        .noneMatch(step -> step.commits()
+                                || listNormalActions(step).stream().anyMatch(Action::changesHostState))) {
             return List.of();
         }
         var stale = new ArrayList<RunPlan.Step>();
@@ -81,16 +83,14 @@ final class StaleCheckFinder {
     }
 
     private static boolean isCheckStep(RunPlan.Step step, List<Action> actions) {
-        return !actions.isEmpty()
-                && actions.stream().allMatch(Action::isRepeatableCheck)
-                && !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE);
+        return !actions.isEmpty() && actions.stream().allMatch(Action::isRepeatableCheck) && !step.toleratesFailure();
     }
 
-    private static boolean storesResult(Action action) {
+    static boolean storesResult(Action action) {
         return action.streamEffects(Effect.RunsCommand.class).anyMatch(Effect.RunsCommand::storesResult);
     }
 
-    private static boolean hasBegunChange(StepState step) {
+    static boolean hasBegunChange(StepState step) {
         return step.actions().keySet().stream()
                 .anyMatch(host -> step.hasAction(host, (action, status) -> isChange(action) && status.hasEverBegun()));
     }

@@ -168,6 +168,7 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
                         }
                     }
                 }));
+        remains.addAll(CleanupDescriber.describe(state));
         // Report a change only once, even if it remains on several hosts.
         return remains.stream().distinct().toList();
     }

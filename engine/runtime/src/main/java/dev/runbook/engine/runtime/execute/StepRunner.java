@@ -9,6 +9,7 @@ import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
+import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.transport.ActionBatch;
 import dev.runbook.engine.transport.NodeJournal;
 import dev.runbook.engine.transport.NodeSet;
@@ -26,7 +27,13 @@ import java.util.function.Function;
 
 /** Executes pending actions on all of their hosts in parallel. */
 record StepRunner(
-        NodeSet fleet, RunEventRecorder log, Clock clock, RunCancellationSignal interrupt, String run, long epoch) {
+        NodeSet fleet,
+        RunEventRecorder log,
+        Clock clock,
+        RunCancellationSignal interrupt,
+        String run,
+        long epoch,
+        StageResultCollector collector) {
     /** The maximum number of times that the actions on a host are retried after the connection to the host is lost. */
     private static final int MAX_RETRIES = 2;
 
@@ -104,7 +111,8 @@ record StepRunner(
         log.observer().onWaiting(host, RECONNECTING_MESSAGE);
         try {
             var journal = fleet.node(host).awaitPendingActions(remaining);
-            return scope == FailureScope.ALL_HOSTS && journal.rebooted() ? Optional.empty() : Optional.of(journal);
+            boolean canRollBack = scope == FailureScope.ALL_HOSTS || log.state().phase() == RunState.RunPhase.FORWARD;
+            return canRollBack && journal.rebooted() ? Optional.empty() : Optional.of(journal);
         } catch (NodeUnreachableException e) {
             // The host did not reconnect in time, so the lost connection is reported as the failure.
             return Optional.empty();
@@ -183,10 +191,9 @@ record StepRunner(
             var afterDisconnect = new InterruptedBatchReconciler(journal, epoch);
             int completed = afterDisconnect.countCompleted(buildBatch(inDoubt).numbers());
             for (var each : inDoubt.subList(0, completed)) {
-                results.accept(each.toActionEndedEvent(
-                        clock.instant(),
-                        host,
-                        adjustResultOfRetriedAction(each, afterDisconnect.getResult(each.number()))));
+                var result = adjustResultOfRetriedAction(each, afterDisconnect.getResult(each.number()));
+                collector.add(host, each, result);
+                results.accept(each.toActionEndedEvent(clock.instant(), host, result));
             }
             return completed;
         }
@@ -198,11 +205,10 @@ record StepRunner(
                     .toList();
             var activity = new HostProgressReporter(log.observer(), host, items, (index, result) -> {
                 log.throwIfLockLost(host, result);
-                var reconciled = ignoreFailureIfStepAllows(
-                        pending.get(index),
-                        adjustResultOfRetriedAction(
-                                pending.get(index),
-                                shortenOutput(pending.get(index).action(), result)));
+                var action = pending.get(index);
+                var complete = adjustResultOfRetriedAction(action, result);
+                collector.add(host, action, complete);
+                var reconciled = ignoreFailureIfStepAllows(action, shortenOutput(action.action(), complete));
                 actionResults.add(reconciled);
                 results.accept(pending.get(index).toActionEndedEvent(clock.instant(), host, reconciled));
             });

@@ -2,9 +2,11 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -19,23 +21,31 @@ public record UnknownOutcomeAction(int step, String stepName, String host, int i
     /** Returns the commands with an unknown outcome that prevent a run from resuming. */
     static List<UnknownOutcomeAction> findAll(RunState state, NodeJournalReconciler nodeJournals) {
         var inDoubtActions = new ArrayList<UnknownOutcomeAction>();
-        state.undoableSteps().forEach((number, step) -> {
-            for (var host : new TreeSet<>(step.actions().keySet())) {
-                var actions = step.actionsOn(host);
-                for (int index = 0; index < actions.size(); index++) {
-                    var program = actions.get(index);
-                    if (program.streamEffects(Effect.RunsCommand.class).anyMatch(run -> !run.isRepeatable())
-                            && step.status(host, index).isUnresolved()) {
-                        long sequence = ActionSequenceNumbers.computeActionSequenceNumber(number, actions, index);
-                        if (nodeJournals
-                                .findRunningCommand(host, sequence, program)
-                                .isEmpty()) {
-                            inDoubtActions.add(new UnknownOutcomeAction(number, step.name(), host, index, program));
+        new TreeMap<>(state.steps())
+                .tailMap(state.findLastKeptStep().orElse(-1), false)
+                .forEach((number, step) -> {
+                    if (step.roles().contains(RunPlan.JUDGED)
+                            && state.finished().contains(number)) {
+                        return;
+                    }
+                    for (var host : new TreeSet<>(step.actions().keySet())) {
+                        var actions = step.actionsOn(host);
+                        for (int index = 0; index < actions.size(); index++) {
+                            var program = actions.get(index);
+                            if (program.streamEffects(Effect.RunsCommand.class).anyMatch(run -> !run.isRepeatable())
+                                    && step.status(host, index).isUnresolved()) {
+                                long sequence =
+                                        ActionSequenceNumbers.computeActionSequenceNumber(number, actions, index);
+                                if (nodeJournals
+                                        .findRunningCommand(host, sequence, program)
+                                        .isEmpty()) {
+                                    inDoubtActions.add(
+                                            new UnknownOutcomeAction(number, step.name(), host, index, program));
+                                }
+                            }
                         }
                     }
-                }
-            }
-        });
+                });
         return inDoubtActions;
     }
 

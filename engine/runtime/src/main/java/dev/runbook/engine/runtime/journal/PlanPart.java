@@ -42,7 +42,7 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
     }
 
     /** Returns the part of one host. */
-    static PlanPart ofHost(RunBegan began, RunPlanned planned, String host) {
+    static PlanPart ofHost(SupplementaryPlanData supplement, RunPlanned planned, String host) {
         var steps = planned.plan().steps().stream()
                 .filter(step -> takesPart(host, step))
                 .map(step -> new StepContent(step.index(), step.name(), Map.of(host, step.actionsOn(host))))
@@ -50,7 +50,7 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
         var edits = planned.review().orElse(NO_REVIEW).edits().stream()
                 .filter(edit -> edit.host().equals(host))
                 .toList();
-        return new PlanPart(steps, new PlanReview(edits, List.of()), selectSupplement(began, steps, host));
+        return new PlanPart(steps, new PlanReview(edits, List.of()), selectSupplement(supplement, steps, host));
     }
 
     /** A commit and a checkpoint apply to their hosts without any action. */
@@ -61,8 +61,8 @@ record PlanPart(List<StepContent> steps, PlanReview review, SupplementaryPlanDat
         return !step.actionsOn(host).isEmpty();
     }
 
-    private static SupplementaryPlanData selectSupplement(RunBegan began, List<StepContent> steps, String host) {
-        var all = began.call().supplementaryPlanDataOrEmpty();
+    private static SupplementaryPlanData selectSupplement(
+            SupplementaryPlanData all, List<StepContent> steps, String host) {
         var matched = selectKeys(all.matchedSecrets().orElse(Map.of()), host::equals);
         var secrets = Stream.concat(
                         steps.stream()

@@ -6,6 +6,7 @@ import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.api.step.StepExecutionRole;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -176,6 +177,19 @@ public sealed interface RunEvent {
             implements RunEvent {
         public RunPlanned(Instant at, RunPlan plan, Optional<PlanReview> review) {
             this(at, plan, review, Optional.empty());
+        }
+
+        /** Returns this record with a further stage. */
+        public RunPlanned append(RunPlan stage, Optional<PlanReview> stageReview) {
+            var edits = new ArrayList<FileEdit>();
+            var warnings = new ArrayList<String>();
+            for (var each : List.of(review, stageReview)) {
+                if (each.isPresent()) {
+                    edits.addAll(each.get().edits());
+                    warnings.addAll(each.get().warnings());
+                }
+            }
+            return new RunPlanned(at, plan.append(stage), Optional.of(new PlanReview(edits, warnings)), missing);
         }
     }
 

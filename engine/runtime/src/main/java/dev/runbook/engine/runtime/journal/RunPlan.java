@@ -36,6 +36,9 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
     public RunPlan {
         steps = List.copyOf(steps);
         stages = List.copyOf(stages);
+        if (stages.isEmpty()) {
+            throw new IllegalArgumentException("a plan needs at least one stage");
+        }
     }
 
     /**
@@ -69,6 +72,49 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
     /** Returns the steps of the newest stage. */
     public List<Step> listNewestSteps() {
         return steps.subList(stages.getLast().firstStep() - stages.getFirst().firstStep(), steps.size());
+    }
+
+    /** Returns the newest stage that is not a cleanup stage. */
+    public Stage findNewestForwardStage() {
+        return stages.get(countForwardStages() - 1);
+    }
+
+    /** Returns the number of steps before the first cleanup stage. */
+    public int countForwardSteps() {
+        return countStepsBefore(countForwardStages());
+    }
+
+    private int countForwardStages() {
+        int count = stages.size();
+        while (count > 1 && stages.get(count - 1).kind() == StageKind.CLEANUP) {
+            count--;
+        }
+        return count;
+    }
+
+    private int countStepsBefore(int stage) {
+        return stage < stages.size() ? stages.get(stage).firstStep() : steps.size();
+    }
+
+    /** Returns whether another plan is one stage that can follow this plan. */
+    public boolean canAppend(RunPlan next) {
+        if (hasLastStage() || next.stages.size() != 1 || next.stages.getFirst().firstStep() != steps.size()) {
+            return false;
+        }
+        if (stages.getLast().kind() == StageKind.CLEANUP
+                && next.stages.getFirst().kind() != StageKind.CLEANUP) {
+            return false;
+        }
+        int index = steps.size();
+        for (var step : next.steps) {
+            if (step.index() != index
+                    || step.barrier().orElse(index) < steps.size()
+                    || (step.commits() && !next.hasLastStage())) {
+                return false;
+            }
+            index++;
+        }
+        return true;
     }
 
     /** Returns this plan, followed by further stages. */
@@ -189,6 +235,11 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
 
         public List<Action> actionsOn(String host) {
             return actions.getOrDefault(host, List.of());
+        }
+
+        /** Returns whether the run may continue after the step has failed. */
+        public boolean toleratesFailure() {
+            return roles.contains(StepExecutionRole.CONTINUES_AFTER_FAILURE) || roles.contains(JUDGED);
         }
 
         public RunEvent.StepIntended toWriteAheadEvent(Instant at) {

@@ -116,7 +116,8 @@ public record RunState(
             case RunEvent.ActionEnded ended ->
                 withStep(
                         ended.step(),
-                        step -> step.withStatus(ended.host(), ended.index(), toActionStatus(ended.result())));
+                        step -> step.withStatus(ended.host(), ended.index(), toActionStatus(ended.result()))
+                                .withFailureOf(ended.host(), ended.result()));
             case RunEvent.InDoubtResolved resolved ->
                 withStep(
                         resolved.step(), step -> step.withStatus(resolved.host(), resolved.index(), resolved.status()));
@@ -203,9 +204,30 @@ public record RunState(
         return new TreeMap<>(steps).tailMap(findLastCheckpoint().orElse(-1), false);
     }
 
-    /** Returns the started steps that a rollback covers. */
+    /** Returns the started steps that the current pass of a rollback covers. See also {@link CleanupUndoFilter}. */
     public NavigableMap<Integer, StepState> undoableSteps() {
-        return new TreeMap<>(steps).tailMap(findLastKeptStep().orElse(-1), false);
+        int floor = pass.flatMap(RollbackPass::floor).orElse(0);
+        int first = Math.max(floor, findLastKeptStep().orElse(-1) + 1);
+        return CleanupUndoFilter.apply(new TreeMap<>(steps).tailMap(first, true));
+    }
+
+    /** Returns a view in which {@link #undoableSteps} covers all remaining passes of a rollback. */
+    public RunState withoutFloor() {
+        var finalPass = pass.map(current -> new RollbackPass(
+                Optional.empty(),
+                current.stageCount(),
+                current.resultsLength(),
+                current.verdicts(),
+                current.problems()));
+        return new RunState(phase, steps, finished, plan, cause, attempt, rollbackScope, finalPass);
+    }
+
+    /** Returns whether the steps after the last checkpoint can be retried, because no stage rests on their results. */
+    public boolean canRetryFromCheckpoint() {
+        return plan.isPresent()
+                && plan.get().hasLastStage()
+                && findLastCheckpoint().orElse(-1)
+                        >= plan.get().stages().getLast().firstStep();
     }
 
     /** Returns the started steps that a rollback does not undo. */

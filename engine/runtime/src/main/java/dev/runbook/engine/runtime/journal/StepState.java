@@ -2,6 +2,7 @@ package dev.runbook.engine.runtime.journal;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.stream.IntStream;
  *
  * @param statuses the status of each action, by host
  * @param undoing the indexes of the actions whose undo has started but has no result, by host
+ * @param failures the last failure that the controller has seen, by host. A resumed step may have succeeded since.
  */
 public record StepState(
         String name,
@@ -27,11 +29,13 @@ public record StepState(
         Set<StepExecutionRole> roles,
         Map<String, List<Action>> actions,
         Map<String, List<ActionStatus>> statuses,
-        Map<String, Set<Integer>> undoing) {
+        Map<String, Set<Integer>> undoing,
+        Map<String, OperationFailure> failures) {
     public StepState {
         actions = Map.copyOf(actions);
         statuses = Map.copyOf(statuses);
         undoing = Map.copyOf(undoing);
+        failures = Map.copyOf(failures);
     }
 
     static StepState fromWriteAheadEvent(RunEvent.StepIntended intended) {
@@ -40,11 +44,26 @@ public record StepState(
                 .forEach((host, actions) ->
                         statuses.put(host, Collections.nCopies(actions.size(), ActionStatus.IN_DOUBT)));
         return new StepState(
-                intended.name(), intended.type(), intended.roles(), intended.actions(), statuses, Map.of());
+                intended.name(), intended.type(), intended.roles(), intended.actions(), statuses, Map.of(), Map.of());
     }
 
     boolean isCheckpoint() {
         return roles.contains(StepExecutionRole.CHECKPOINT) && !actions.isEmpty();
+    }
+
+    /** Returns whether the step belongs to a cleanup stage. */
+    public boolean isCleanup() {
+        return roles.contains(RunPlan.CLEANUP);
+    }
+
+    StepState withFailureOf(String host, ActionResult result) {
+        var failure = result.findFailure();
+        if (failure.isEmpty()) {
+            return this;
+        }
+        var next = new TreeMap<>(failures);
+        next.put(host, failure.get());
+        return new StepState(name, type, roles, actions, statuses, undoing, next);
     }
 
     public ActionStatus status(String host, int index) {
@@ -66,7 +85,7 @@ public record StepState(
         hostStatuses.set(index, status);
         var next = new TreeMap<>(statuses);
         next.put(host, List.copyOf(hostStatuses));
-        return new StepState(name, type, roles, actions, next, undoing);
+        return new StepState(name, type, roles, actions, next, undoing, failures);
     }
 
     StepState withActionsResumed(Map<String, List<Integer>> indexes) {
@@ -90,7 +109,7 @@ public record StepState(
             }
             next.put(host, pending);
         }
-        return new StepState(name, type, roles, actions, statuses, next);
+        return new StepState(name, type, roles, actions, statuses, next, failures);
     }
 
     StepState withUndoResult(String host, int index, ActionResult result) {
@@ -101,7 +120,7 @@ public record StepState(
         pending.remove(index);
         var next = new TreeMap<>(undoing);
         next.put(host, pending);
-        var updated = new StepState(name, type, roles, actions, statuses, next);
+        var updated = new StepState(name, type, roles, actions, statuses, next, failures);
         return result.succeeded() ? updated.withStatus(host, index, ActionStatus.UNDONE) : updated;
     }
 

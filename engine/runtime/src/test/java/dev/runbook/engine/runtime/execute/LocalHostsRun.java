@@ -142,7 +142,7 @@ public final class LocalHostsRun {
         try (var fleet = connect()) {
             var sha256 = RunOwnershipTransfer.readStoredPlanDigest(fleet, host.name(), RUN.id())
                     .orElseThrow();
-            var storedPlan = RunOwnershipTransfer.collectStoredPlan(fleet, RUN.id(), sha256)
+            var storedPlan = RunOwnershipTransfer.collectSharedStages(fleet, RUN.id(), sha256)
                     .orElseThrow();
             return RunOwnershipTransfer.takeOver(fleet, storedPlan, "you@there", CLOCK);
         }

@@ -1,0 +1,70 @@
+package dev.runbook.engine.runtime.journal;
+
+import dev.runbook.api.action.Effect;
+import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.NavigableMap;
+
+/**
+ * Keeps a rollback from undoing the tasks of {@code always}. A cleanup step is undone only if the rollback still has to
+ * restore one of its paths, because the undo of a path needs the state that its own step has left.
+ */
+final class CleanupUndoFilter {
+    private CleanupUndoFilter() {}
+
+    /** Marks the actions that stay as undone, and returns the given map. Deferred restarts are not affected. */
+    static NavigableMap<Integer, StepState> apply(NavigableMap<Integer, StepState> steps) {
+        if (steps.isEmpty() || !steps.lastEntry().getValue().isCleanup()) {
+            return steps;
+        }
+        var restoredPaths = new HashMap<String, List<String>>();
+        for (var entry : steps.entrySet()) {
+            for (var host : entry.getValue().actions().keySet()) {
+                var step = entry.getValue();
+                var restored = restoredPaths.computeIfAbsent(host, _ -> new ArrayList<>());
+                var paths = listChangedPaths(step, host);
+                if (!step.isCleanup() || hasOverlap(paths, restored)) {
+                    restored.addAll(paths);
+                } else {
+                    entry.setValue(markAsUndone(step, host));
+                }
+            }
+        }
+        return steps;
+    }
+
+    private static List<String> listChangedPaths(StepState step, String host) {
+        var paths = new ArrayList<String>();
+        var actions = step.actionsOn(host);
+        for (int index = 0; index < actions.size(); index++) {
+            if (step.status(host, index).hasBegun()) {
+                actions.get(index).streamAffectedPaths().forEach(paths::add);
+            }
+        }
+        return paths;
+    }
+
+    private static boolean hasOverlap(List<String> paths, List<String> others) {
+        for (var path : paths) {
+            for (var other : others) {
+                if (path.equals(other) || path.startsWith(other + "/") || other.startsWith(path + "/")) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static StepState markAsUndone(StepState step, String host) {
+        var marked = step;
+        var actions = step.actionsOn(host);
+        for (int index = 0; index < actions.size(); index++) {
+            if (step.status(host, index).hasBegun() && !actions.get(index).hasEffect(Effect.RepeatsRestart.class)) {
+                marked = marked.withStatus(host, index, ActionStatus.UNDONE);
+            }
+        }
+        return marked;
+    }
+}
