@@ -5,6 +5,7 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 from measure import Tool
@@ -49,6 +50,14 @@ def ansible(bench, hosts):
     yield Tool("Ansible", command, settings)
     if "mitogen_linear" in subprocess.run(["ansible-doc", "-t", "strategy", "-F"], capture_output=True, text=True).stdout:
         yield Tool("Ansible with Mitogen", command, settings | {"ANSIBLE_STRATEGY": f"mitogen_{bench.options.strategy}"})
+
+
+def select_playbook_tools(bench, names, installed):
+    """Returns runbook with play.yml, followed by the named tools. Exits if one of them is not installed."""
+    by_name = {tool.name: tool for tool in installed}
+    if missing := [name for name in names if name not in by_name]:
+        sys.exit(f"benchmarks: {missing[0]} is not installed; install it, or choose other tools with --peers")
+    return [runbook_tool(bench, "apply", "play.yml", "-i", "inventory.yml", "--yes"), *map(by_name.get, names)]
 
 
 def ssh(hosts, name, command):
