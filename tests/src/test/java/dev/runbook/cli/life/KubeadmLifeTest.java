@@ -1,11 +1,13 @@
 package dev.runbook.cli.life;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.members.SiteMigrationFixture;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ClusterShell;
 import dev.runbook.cli.testing.Completes;
 import dev.runbook.cli.testing.CompletionCheck;
 import dev.runbook.cli.testing.ControlPlanes;
@@ -54,7 +56,7 @@ class KubeadmLifeTest implements CompletionCheck.Subject {
     @BeforeAll
     void startSites(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        sites = new SiteMigrationFixture(directory, 3);
+        sites = new SiteMigrationFixture(directory, 4);
         hosts = sites.newSite().nodes();
     }
 
@@ -101,7 +103,7 @@ class KubeadmLifeTest implements CompletionCheck.Subject {
                         .expect(ExitCode.PREFLIGHT)
                         .stderr())
                 .contains("[host-not-new]");
-        ledger = WriteLedger.startOnApiServers(hosts);
+        ledger = WriteLedger.startOnApiServers(hosts.subList(0, 3));
         checkCluster(one);
     }
 
@@ -130,7 +132,27 @@ class KubeadmLifeTest implements CompletionCheck.Subject {
         checkCluster(hosts.subList(1, 3));
     }
 
-    private CliResult attempt(String runbook, List<TestClusterNode> inventory, String... values) throws IOException {
+    @Test
+@Order(4)
+void joinsWorkerWithOutputOfAnotherHostAndHidesToken() throws IOException {
+requireMembers(hosts.subList(1, 3));
+var inventory = List.of(hosts.get(1), hosts.get(3));
+var controlPlane = inventory.getFirst();
+
+var result = sites.apply(CliRunner.home().resolve("tests/src/test/resources/life/join-worker.yml"), inventory).expect(ExitCode.DONE);
+
+assertThat(controlPlane.exec("kubectl --kubeconfig /etc/kubernetes/admin.conf get node new4 --no-headers").requireSuccess("read the Node")).contains(" Ready ");
+var secret = controlPlane.exec("kubeadm token list | grep join-worker | cut -c 8-23").requireSuccess("read the token").strip();
+assertThat(secret).matches("[a-z0-9]{16}");
+assertThat(result.toString()).doesNotContain(secret);
+var search = "grep -rlF " + secret + " %s || test $? = 1";
+assertThat(new ClusterShell(directory, Map.of()).run(search.formatted("state"))).isEmpty();
+for (var host : inventory) {
+assertThat(host.exec(search.formatted("/var/lib/runbook")).requireSuccess("search the run's files")).isEmpty();
+}
+}
+
+private CliResult attempt(String runbook, List<TestClusterNode> inventory, String... values) throws IOException {
         var result = sites.apply(CliRunner.shippedRunbook(runbook + ".yml"), inventory, values);
         System.out.println(runbook + ".yml: exit status " + result.exitCode() + " after "
                 + result.elapsed().toSeconds() + " s");
