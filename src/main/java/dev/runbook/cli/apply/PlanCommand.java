@@ -137,6 +137,9 @@ public final class PlanCommand implements Callable<Integer> {
             return planRunbookThatCreatesMissingInput(reporting, clock, store, missing.source(), missing.file());
         }
         return view.handlePlanResult(result, ready -> {
+            if (file != null) {
+                ready.requireSingleStage("save the plan");
+            }
             var impact = new RestoreImpactPreview(ready, false);
             impact.startComparison(terminal, file != null || reporting.isHtmlReportEnabled());
             var outage = DowntimeEstimate.of(ready.plan(), store);

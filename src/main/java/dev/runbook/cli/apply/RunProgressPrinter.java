@@ -123,6 +123,11 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
     }
 
     @Override
+    public void onWarnings(List<Problem> found) {
+        terminal.printProblems(found);
+    }
+
+    @Override
     public void onNotice(String text) {
         terminal.printNote(text);
     }

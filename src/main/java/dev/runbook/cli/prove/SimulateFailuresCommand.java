@@ -87,6 +87,7 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         var complete =
                 nodes.attachPasswordProviders(withInventoriesAndValues(request, request.inventories(), placeholders));
         return view.handlePlanResult(engine.plan(complete, view), ready -> {
+            ready.requireSingleStage("simulate the failures of this file");
             long began = System.nanoTime();
             var proof = new ScenarioRunner(Runtime.getRuntime().availableProcessors())
                     .runAllScenarios(ready.plan(), _ -> {});

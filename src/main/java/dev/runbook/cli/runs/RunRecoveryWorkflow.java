@@ -62,7 +62,10 @@ record RunRecoveryWorkflow(
                 .filter(step -> !state.finished().contains(step.index()))
                 .findFirst()
                 .map(step -> ", at step " + (step.index() + 1) + ", " + step.name())
-                .orElse(" (the run stopped before storing its plan, so it made no changes)");
+                .orElse(
+                        state.plan().isPresent()
+                                ? ""
+                                : " (the run stopped before storing its plan, so it made no changes)");
     }
 
     ExitCode rollBack(PreviousRun run, List<UnknownOutcomeAction.UserDecision> decisions)

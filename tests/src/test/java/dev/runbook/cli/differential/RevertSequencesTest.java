@@ -238,6 +238,7 @@ class RevertSequencesTest {
                 prepared.inventory(),
                 prepared.files(),
                 false,
-                prepared.secrets());
+                prepared.secrets(),
+                Optional.empty());
     }
 }

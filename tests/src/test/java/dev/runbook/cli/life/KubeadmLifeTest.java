@@ -1,6 +1,5 @@
 package dev.runbook.cli.life;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.members.SiteMigrationFixture;
@@ -16,6 +15,7 @@ import dev.runbook.fleet.TestClusterNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -133,26 +133,35 @@ class KubeadmLifeTest implements CompletionCheck.Subject {
     }
 
     @Test
-@Order(4)
-void joinsWorkerWithOutputOfAnotherHostAndHidesToken() throws IOException {
-requireMembers(hosts.subList(1, 3));
-var inventory = List.of(hosts.get(1), hosts.get(3));
-var controlPlane = inventory.getFirst();
+    @Order(4)
+    void joinsWorkerWithOutputOfAnotherHostAndHidesToken() throws IOException {
+        requireMembers(hosts.subList(1, 3));
+        var inventory = List.of(hosts.get(1), hosts.get(3));
+        var controlPlane = inventory.getFirst();
 
-var result = sites.apply(CliRunner.home().resolve("tests/src/test/resources/life/join-worker.yml"), inventory).expect(ExitCode.DONE);
+        var result = sites.apply(CliRunner.home().resolve("tests/src/test/resources/life/join-worker.yml"), inventory)
+                .expect(ExitCode.DONE);
 
-assertThat(controlPlane.exec("kubectl --kubeconfig /etc/kubernetes/admin.conf get node new4 --no-headers").requireSuccess("read the Node")).contains(" Ready ");
-var secret = controlPlane.exec("kubeadm token list | grep join-worker | cut -c 8-23").requireSuccess("read the token").strip();
-assertThat(secret).matches("[a-z0-9]{16}");
-assertThat(result.toString()).doesNotContain(secret);
-var search = "grep -rlF " + secret + " %s || test $? = 1";
-assertThat(new ClusterShell(directory, Map.of()).run(search.formatted("state"))).isEmpty();
-for (var host : inventory) {
-assertThat(host.exec(search.formatted("/var/lib/runbook")).requireSuccess("search the run's files")).isEmpty();
-}
-}
+        assertThat(controlPlane
+                        .exec("kubectl --kubeconfig /etc/kubernetes/admin.conf get node new4 --no-headers")
+                        .requireSuccess("read the Node"))
+                .contains(" Ready ");
+        var secret = controlPlane
+                .exec("kubeadm token list | grep join-worker | cut -c 8-23")
+                .requireSuccess("read the token")
+                .strip();
+        assertThat(secret).matches("[a-z0-9]{16}");
+        assertThat(result.toString()).doesNotContain(secret);
+        var search = "grep -rlF " + secret + " %s || test $? = 1";
+        assertThat(new ClusterShell(directory, Map.of()).run(search.formatted("state")))
+                .isEmpty();
+        for (var host : inventory) {
+            assertThat(host.exec(search.formatted("/var/lib/runbook")).requireSuccess("search the run's files"))
+                    .isEmpty();
+        }
+    }
 
-private CliResult attempt(String runbook, List<TestClusterNode> inventory, String... values) throws IOException {
+    private CliResult attempt(String runbook, List<TestClusterNode> inventory, String... values) throws IOException {
         var result = sites.apply(CliRunner.shippedRunbook(runbook + ".yml"), inventory, values);
         System.out.println(runbook + ".yml: exit status " + result.exitCode() + " after "
                 + result.elapsed().toSeconds() + " s");

@@ -10,6 +10,7 @@ import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunExecutor;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
+import dev.runbook.engine.runtime.execute.StageSource;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -20,6 +21,7 @@ import dev.runbook.engine.runtime.planfile.SavedPlan;
 import dev.runbook.engine.transport.NodeLockRequest;
 import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -158,8 +160,16 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                     superseded::canReleaseLock,
                     listener::confirm);
             executor.setLocalJournalCheck(store::hasJournalOf);
-            var outcome = lock.adjustForTakeover(executor.applyPlan(
-                    plan, prepared.call(), new PreApplyDriftCheck(catalog, prepared, time, listener)));
+            var first = StageSource.NextStage.only(plan);
+            if (prepared.driver().isPresent()) {
+                var driver = prepared.driver().get();
+                driver.attach(fleet, prepared.call(), prepared.secrets(), interrupt, listener);
+                first = driver.begin(plan);
+                executor.setStageSource(driver);
+            }
+            var outcome = lock.adjustForTakeover(executor.applyStages(
+                    first, prepared.call(), new PreApplyDriftCheck(catalog, prepared, time, listener)));
+            deleteUnusableResults(run, events);
             var unfinishedRuns =
                     events.isEmpty() ? List.<String>of() : superseded.recordEndOf(PreviousRun.of(run, events));
             return new RunResult(
@@ -167,6 +177,19 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                     outcome,
                     executor.lockedHosts(),
                     outcome instanceof RunOutcome.SuccessOutcome ? unfinishedRuns : List.of());
+        }
+    }
+
+    /** Deletes the results of a run that this machine will never continue, because they can hold secrets. */
+    private void deleteUnusableResults(String run, List<RunEvent> events) throws IOException {
+        if (!Files.exists(store.resultsPath(run))) {
+            return;
+        }
+        var state = JournalFile.replayEvents(events);
+        if (state.phase() == RunState.RunPhase.ENDED
+                || state.plan().isEmpty()
+                || RunIdentityGenerator.isSimulatedRunId(run)) {
+            Files.deleteIfExists(store.resultsPath(run));
         }
     }
 
@@ -299,6 +322,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                     + " cannot be resumed or rolled back because it was simulated, and its simulated hosts no"
                     + " longer exist");
         }
+        run.setInventory(run.completeInventories(inventory));
         var hosts = new InventoryHostConnector(run.completeInventories(inventory), connector, listener);
         if (!run.hasEnded() && run.state().plan().isPresent()) {
             return hosts.openToContinueRun(run.runId(), run.startEvent().hosts());
@@ -323,7 +347,12 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         }
         run.requireResumable();
         run.requireSecrets(false);
-        return continueRun(run, fleet, listener, executor -> executor.resume(decisions));
+        return continueRun(
+                run,
+                fleet,
+                listener,
+                run.state().phase() != RunState.RunPhase.BACKWARD,
+                executor -> executor.resume(decisions));
     }
 
     /**
@@ -342,8 +371,8 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         var command = SuggestedCommand.of("rollback", run.runId()).format(SuggestedCommand.Invocation.NONE);
         var cause = new RunEvent.StopCause.StopRequested("`" + command + "`");
         return isSuperseded(run, fleet, listener)
-                ? continueRun(run, fleet, listener, executor -> executor.rollBackSupersededRun(cause))
-                : continueRun(run, fleet, listener, executor -> executor.rollBack(cause, decisions));
+                ? continueRun(run, fleet, listener, false, executor -> executor.rollBackSupersededRun(cause))
+                : continueRun(run, fleet, listener, false, executor -> executor.rollBack(cause, decisions));
     }
 
     /** Also queries the hosts, because another controller may have executed the later run. */
@@ -362,7 +391,11 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
     }
 
     private RunResult continueRun(
-            PreviousRun run, NodeSet fleet, RunListener listener, Function<RunExecutor, RunOutcome> operation)
+            PreviousRun run,
+            NodeSet fleet,
+            RunListener listener,
+            boolean goesForward,
+            Function<RunExecutor, RunOutcome> operation)
             throws UsageException, IOException {
         run.startEvent()
                 .call()
@@ -370,14 +403,42 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 .listMissingPlugins(catalog)
                 .forEach(plugin -> listener.onNotice(
                         "the run was started with the plugin " + plugin + ", but that version is not loaded"));
-        RunSecrets.of(run.events()).distribute(run.secrets(), fleet);
+
         var events = new ArrayList<>(run.events());
-        var result = executeFromJournal(run, events, fleet, listener, operation);
+        var source = replayStages(run, goesForward);
+        RunResult result;
+        try {
+            RunSecrets.of(run.events()).distribute(run.secrets(), fleet);
+            result = executeFromJournal(run, events, fleet, source, listener, operation);
+        } finally {
+            if (source instanceof StageDriver driver) {
+                driver.close();
+            }
+        }
+        deleteUnusableResults(run.runId(), events);
         new AbandonedRunTracker(store).markRunsOverwrittenBy(result, events, fleet, listener::onNotice);
         reportOmittedSteps(run, events, listener);
         runFinallySection(result, run.startEvent().call(), run.secrets(), listener);
         new RunRetention(catalog, store, clock).removeExpiredRuns(result, events, fleet, listener::onNotice);
         return result;
+    }
+
+    /** Restores the interpreter and the secrets of a run with stages. A failure never prevents a rollback. */
+    private StageSource replayStages(PreviousRun run, boolean goesForward) throws UsageException {
+        if (run.hasEnded() || run.state().resultsLength() == 0) {
+            return StageSource.NONE;
+        }
+        try {
+            var driver = StageDriver.replay(this, run, run.inventory());
+            run.setSecrets(run.secrets().with(driver.secrets()));
+            return driver;
+        } catch (ReplayException e) {
+            var reason = String.valueOf(e.getMessage());
+            if (goesForward) {
+                run.requireResumableWithoutResults(reason, SuggestedCommand.of("rollback", run.runId()));
+            }
+            return StageSource.unavailable(reason);
+        }
     }
 
     /** Names the steps of the controller that this process has passed over and that no rollback has made unnecessary. */
@@ -398,6 +459,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             PreviousRun run,
             List<RunEvent> events,
             NodeSet fleet,
+            StageSource source,
             RunListener listener,
             Function<RunExecutor, RunOutcome> operation)
             throws UsageException, IOException {
@@ -439,6 +501,10 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                         store::hasEnded,
                         listener::confirm);
                 executor.setLocalJournalCheck(store::hasJournalOf);
+                executor.setStageSource(source);
+                if (source instanceof StageDriver driver) {
+                    driver.attach(fleet, run.startEvent().call(), run.secrets(), interrupt, listener);
+                }
                 store.findUntrustedPlanDigest(id).ifPresent(executor::requireStoredPlan);
                 var outcome = lock.adjustForTakeover(operation.apply(executor));
                 return new RunResult(id, outcome, executor.lockedHosts(), List.of());

@@ -15,14 +15,17 @@ import dev.runbook.engine.language.inventory.InventoryFingerprint;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.language.lint.Linter;
+import dev.runbook.engine.language.playbooks.Forecast;
 import dev.runbook.engine.language.playbooks.Playbooks;
+import dev.runbook.engine.language.playbooks.Progress;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.facts.FactProvider;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
+import dev.runbook.engine.runtime.plan.EarlierStages;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlanRule;
-import dev.runbook.engine.runtime.plan.Planner;
+import dev.runbook.engine.runtime.plan.StageContext;
 import dev.runbook.engine.runtime.plan.StepRequirementCollector;
 import dev.runbook.engine.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.engine.runtime.planfile.StalePlanCheck;
@@ -47,7 +50,7 @@ final class PlanPreparer {
     private final PlanListener listener;
     private final ControllerFileAccess files;
     private final List<FactProvider> providers;
-    private final List<PlanRule> rules;
+
     private final HostFactGatherer hostFacts = new HostFactGatherer();
 
     PlanPreparer(Engine engine, RunbookLoadRequest request, boolean strict, PlanListener listener) {
@@ -57,7 +60,6 @@ final class PlanPreparer {
         this.listener = listener;
         this.files = new LocalFileReader(request.environment().remote());
         this.providers = engine.catalog().extensions(FactProvider.class);
-        this.rules = engine.catalog().extensions(PlanRule.class);
     }
 
     PlanResult prepare(RunIdentity run) throws UsageException {
@@ -112,24 +114,73 @@ final class PlanPreparer {
     private PlanResult lintAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run) throws UsageException {
         var lint = new Linter(engine.catalog()).lint(loaded);
         if (!loaded.runbook().hasAnsibleContent() || lint.hasErrors()) {
-            return checkAndPlan(loaded, lint, run);
+            return checkAndPlan(loaded, Optional.empty(), lint, run);
         }
-        Optional<RunbookLoadResult> expanded;
-        var secrets = new SecretResolver(loaded.inventory(), Secrets.of(loaded.inputs()));
-        try (var reader = new PlaybookHostReader(
-                Optional.of(engine.connector()), hostFacts, secrets, listener.isProbeExecutionAllowed())) {
-            expanded = Playbooks.expand(engine.catalog(), request, loaded, reader, run);
+        var driver = new StageDriver(
+                engine, request, loaded, run, hostFacts, listener.isProbeExecutionAllowed(), new ResultsFile());
+        PlanResult result = null;
+        try {
+            result = switch (driver.start()) {
+                case Progress.EscalationNeeded() -> prepareWithSudo(run);
+                case Progress.Failure failure -> new PlanResult.InvalidInput(failure.problems());
+                case Progress.Stage first -> forecastAndPlan(driver, first, lint, run);
+            };
+            return result;
         } catch (PlaybookHostReader.UnreadableHostException e) {
             return new PlanResult.PreflightFailure(withInventoryWarnings(loaded, e.problems));
+        } finally {
+            if (!(result instanceof PlanResult.PreparedPlan prepared
+                    && prepared.driver().equals(Optional.of(driver)))) {
+                driver.close();
+            }
         }
-        return switch (expanded.orElse(null)) {
-            case null -> new PlanPreparer(engine, request.with(Playbooks.ESCALATION), strict, listener).prepare(run);
-            case RunbookLoadResult.LoadFailure failed -> new PlanResult.InvalidInput(failed.problems());
-            case RunbookLoadResult.LoadedRunbook steps -> checkAndPlan(steps, lint, run);
-        };
     }
 
-    private PlanResult checkAndPlan(RunbookLoadResult.LoadedRunbook loaded, Linter.LintResult lint, RunIdentity run)
+    private PlanResult prepareWithSudo(RunIdentity run) throws UsageException {
+        return new PlanPreparer(engine, request.with(Playbooks.ESCALATION), strict, listener).prepare(run);
+    }
+
+    /** The beginning of a run that has more than one stage. */
+    private record Stages(StageDriver driver, Progress.Stage first, Forecast forecast) {
+        /** Returns the first stage, followed by the steps and the warnings of the forecast. */
+        RunbookLoadResult.LoadedRunbook combine() {
+            var loaded = first.runbook();
+            var steps = new ArrayList<>(loaded.runbook().steps());
+            steps.addAll(forecast.steps());
+            var problems = new LinkedHashSet<>(loaded.warnings());
+            problems.addAll(forecast.problems());
+            return new RunbookLoadResult.LoadedRunbook(
+                    loaded.runbook().withSteps(steps, loaded.runbook().includedFiles()),
+                    loaded.inventory(),
+                    loaded.inputs(),
+                    loaded.limit(),
+                    loaded.tags(),
+                    loaded.unreachable(),
+                    List.copyOf(problems));
+        }
+
+        StageContext createContext() {
+            return StageContext.of(new EarlierStages(), first);
+        }
+    }
+
+    private PlanResult forecastAndPlan(
+            StageDriver driver, Progress.Stage first, Linter.LintResult lint, RunIdentity run) throws UsageException {
+        if (first.isLast()) {
+            return checkAndPlan(first.runbook(), Optional.empty(), lint, run);
+        }
+        var stages = new Stages(driver, first, driver.forecast());
+        if (stages.forecast().needsEscalation()) {
+            return prepareWithSudo(run);
+        }
+        if (stages.forecast().problems().stream().anyMatch(Problem::isError)) {
+            return new PlanResult.InvalidInput(stages.combine().warnings());
+        }
+        return checkAndPlan(first.runbook(), Optional.of(stages), lint, run);
+    }
+
+    private PlanResult checkAndPlan(
+            RunbookLoadResult.LoadedRunbook loaded, Optional<Stages> stages, Linter.LintResult lint, RunIdentity run)
             throws UsageException {
         var files = checkInputFiles(loaded);
         if (lint.hasErrors()) {
@@ -143,10 +194,17 @@ final class PlanPreparer {
             return new PlanResult.InvalidInput(all);
         }
         listener.onProblems(lint.problems());
-        var fleet = engine.connector().open(findTargetHosts(loaded));
+        var hosts = new ArrayList<>(findTargetHosts(stages.map(Stages::combine).orElse(loaded)));
+        stages.ifPresent(known -> hosts.addAll(known.forecast().hosts()));
+        var fleet = engine.connector()
+                .open(loaded.inventory()
+                        .findHosts(hosts.stream()
+                                .map(InventoryHost::name)
+                                .distinct()
+                                .toList()));
         SimulatedNodeFactory.notifyIfHostsAreSimulated(fleet, listener::onNotice);
         var identity = fleet.isSimulated() ? RunIdentityGenerator.addSimulatedSuffix(run) : run;
-        return runPhaseAndDisconnectOnFailure(fleet, () -> plan(loaded, fleet, identity));
+        return runPhaseAndDisconnectOnFailure(fleet, () -> plan(loaded, stages, fleet, identity));
     }
 
     interface PlanningTask {
@@ -204,126 +262,118 @@ final class PlanPreparer {
     private List<Problem> checkInputFiles(RunbookLoadResult.LoadedRunbook loaded) {
         var problems = StepRequirementCollector.findFileProblems(loaded, files);
         return problems.isEmpty()
-                ? rules.stream()
+                ? engine.catalog().extensions(PlanRule.class).stream()
                         .flatMap(rule -> rule.checkInputs(loaded, files).stream())
                         .toList()
                 : problems;
     }
 
-    private PlanResult plan(RunbookLoadResult.LoadedRunbook loaded, NodeSet opened, RunIdentity run)
+    private PlanResult plan(
+            RunbookLoadResult.LoadedRunbook loaded, Optional<Stages> stages, NodeSet opened, RunIdentity run)
             throws UsageException {
         var groups = loaded.inventory().listHostsByGroup();
         var fleet = SimulatedNodeFactory.withoutUnreachableHosts(opened, loaded.unreachable(), groups);
-        var gathered = gatherFacts(loaded, fleet, groups);
+        var all = stages.map(Stages::combine).orElse(loaded);
+        FactCollector.Result gathered;
+        try (var progress = listener.onFactGathering(fleet)) {
+            gathered = StagePlanner.gatherFacts(engine, fleet, all, progress::onHostFinished);
+        }
+        // A forecast cannot show that the run only reads, so a run with stages skips no host by itself.
         return switch (UnreachableHostPolicy.decideWhetherToProceed(
-                loaded, gathered.facts(), gathered.unreachable(), strict)) {
+                all, gathered.facts(), gathered.unreachable(), strict || stages.isPresent())) {
             case UnreachableHostPolicy.UnreachableHostDecision.AbortDecision(var problems) ->
                 new PlanResult.PreflightFailure(withInventoryWarnings(loaded, problems));
             case UnreachableHostPolicy.UnreachableHostDecision.ProceedDecision(var facts, var skippedHostWarnings) ->
-                buildPlan(loaded, retainReachableNodes(fleet, facts), run, facts, skippedHostWarnings);
+                buildPlan(loaded, stages, retainReachableNodes(fleet, facts), run, facts, skippedHostWarnings);
         };
-    }
-
-    private List<FactProvider> findRequiredProviders(RunbookLoadResult.LoadedRunbook loaded) {
-        return providers.stream()
-                .filter(provider ->
-                        loaded.selectedSteps().stream().anyMatch(step -> provider.isRequiredBy(loaded, step)))
-                .toList();
-    }
-
-    private FactCollector.Result gatherFacts(
-            RunbookLoadResult.LoadedRunbook loaded, NodeSet fleet, Map<String, List<String>> groups) {
-        var gatherers = findRequiredProviders(loaded).stream()
-                .map(provider -> provider.createGathererForRunbook(fleet, loaded))
-                .toList();
-        try (var progress = listener.onFactGathering(fleet)) {
-            return FactCollector.collectFacts(
-                    fleet,
-                    groups,
-                    fleet.findVirtualClock().orElse(engine.clock()),
-                    gatherers,
-                    progress::onHostFinished);
-        }
     }
 
     private PlanResult buildPlan(
             RunbookLoadResult.LoadedRunbook loaded,
+            Optional<Stages> stages,
             NodeSet fleet,
             RunIdentity run,
             Facts facts,
             List<Problem> skippedHostWarnings)
             throws UsageException {
-        var sources = new FactProvider.FactSources(fleet, fleet.isSimulated(), files, run.planned());
-        var resolver = new SecretResolver(loaded.inventory(), Secrets.of(loaded.inputs()));
-        Facts all;
+        var resolver = new SecretResolver(
+                loaded.inventory(),
+                stages.map(known -> known.driver().secrets()).orElse(Secrets.of(loaded.inputs())));
+        var planner = new StagePlanner(engine, fleet, run, files, resolver);
+        var context = stages.map(Stages::createContext).orElseGet(StageContext::ofOnlyStage);
         try {
-            all = FactCollector.addRequestedFacts(
-                    facts,
-                    StepRequirementCollector.collectFactRequests(loaded, facts, files),
-                    findRequiredProviders(loaded),
-                    sources,
-                    resolver);
-        } catch (FactProvider.UnfulfilledRequestException e) {
-            return new PlanResult.PreflightFailure(List.of(e.problem()));
-        }
-        return switch (Planner.plan(engine.catalog(), loaded, all, run, files, skippedHostWarnings)) {
-            case Planner.PlanningResult.RejectedPlan(var problems) -> new PlanResult.PreflightFailure(problems);
-            case Planner.PlanningResult.SuccessfulPlan(var runbookPlan) -> {
-                var plan = runbookPlan;
-                for (var preflight : engine.catalog().extensions(PlanPreflight.class)) {
-                    plan = preflight.completePlanFromHosts(plan, fleet);
-                }
-                var inaccessible = fleet.isSimulated() ? List.<Problem>of() : checkControllerAccess(plan);
-                if (!inaccessible.isEmpty()) {
-                    yield new PlanResult.PreflightFailure(inaccessible);
-                }
-                if (strict
-                        && !UnreachableHostPolicy.filterSkippedHostWarnings(plan.warnings())
-                                .isEmpty()) {
-                    yield new PlanResult.PreflightFailure(
-                            UnreachableHostPolicy.promoteSkipWarningsToErrors(plan.warnings()));
-                }
-                var finallyProblems = new LinkedHashSet<Problem>();
-                var finalActions = new FinallySectionPlanner(loaded, plan, files, finallyProblems::add).planActions();
-                if (!finallyProblems.isEmpty()) {
-                    yield new PlanResult.InvalidInput(List.copyOf(finallyProblems));
-                }
-                PluginUsage.requireReadableActions(plan, engine.catalog());
-                var matchedSecrets = RunSecrets.findMatchedSecrets(all);
-                var secretProblems = new ArrayList<Problem>();
-                var secrets = resolver.resolve(
-                        RunSecrets.of(
-                                        plan,
-                                        new SupplementaryPlanData(
-                                                finalActions,
-                                                List.of(),
-                                                Map.of(),
-                                                SupplementaryPlanData.NONE.plugins(),
-                                                matchedSecrets))
-                                .listSecretNames(),
-                        secretProblems::add);
-                if (!secretProblems.isEmpty()) {
-                    yield new PlanResult.InvalidInput(secretProblems);
-                }
-                var supplement = new SupplementaryPlanData(
-                        finalActions,
-                        hostFacts.streamChecks().toList(),
-                        RunSecrets.computeSecretChecksums(plan, secrets),
-                        PluginUsage.listExternalPlugins(plan, engine.catalog()),
-                        matchedSecrets);
-                listener.onProblems(plan.warnings());
-                listener.onPlan(plan);
-                yield new PlanResult.PreparedPlan(
-                        fleet,
-                        plan,
-                        describeInvocation(loaded, plan).withSupplementaryPlanData(supplement),
-                        new StalePlanCheck(engine.catalog()).computeFingerprints(plan.facts()),
-                        () -> InventoryFingerprint.of(loaded.inventory()),
-                        files,
-                        false,
-                        secrets);
+            var first = planner.plan(loaded, context, facts, skippedHostWarnings);
+            var plan = first.plan();
+            if (stages.isPresent()) {
+                var all = stages.get().combine();
+                plan = planner.addForecast(
+                        plan, all, context.withForecast(stages.get().forecast()), facts);
+                stages.get()
+                        .driver()
+                        .acceptFirstStage(
+                                stages.get().first(),
+                                new StagePlanner.PlannedStage(plan, first.layout()),
+                                all.runbook().includedFiles());
             }
-        };
+            return completePlan(loaded, plan, fleet, resolver, stages.map(Stages::driver));
+        } catch (StagePlanner.RejectedStageException e) {
+            return new PlanResult.PreflightFailure(e.problems);
+        }
+    }
+
+    /** Adds the parts of a run that are not steps, such as its secrets and its {@code finally} section. */
+    private PlanResult completePlan(
+            RunbookLoadResult.LoadedRunbook loaded,
+            Plan plan,
+            NodeSet fleet,
+            SecretResolver resolver,
+            Optional<StageDriver> driver)
+            throws UsageException {
+        if (strict
+                && !UnreachableHostPolicy.filterSkippedHostWarnings(plan.warnings())
+                        .isEmpty()) {
+            return new PlanResult.PreflightFailure(UnreachableHostPolicy.promoteSkipWarningsToErrors(plan.warnings()));
+        }
+        var finallyProblems = new LinkedHashSet<Problem>();
+        var finalActions = new FinallySectionPlanner(loaded, plan, files, finallyProblems::add).planActions();
+        if (!finallyProblems.isEmpty()) {
+            return new PlanResult.InvalidInput(List.copyOf(finallyProblems));
+        }
+
+        var matchedSecrets = RunSecrets.findMatchedSecrets(plan.facts());
+        var secretProblems = new ArrayList<Problem>();
+        var secrets = resolver.resolve(
+                RunSecrets.of(
+                                plan,
+                                new SupplementaryPlanData(
+                                        finalActions,
+                                        List.of(),
+                                        Map.of(),
+                                        SupplementaryPlanData.NONE.plugins(),
+                                        matchedSecrets))
+                        .listSecretNames(),
+                secretProblems::add);
+        if (!secretProblems.isEmpty()) {
+            return new PlanResult.InvalidInput(secretProblems);
+        }
+        var supplement = new SupplementaryPlanData(
+                finalActions,
+                hostFacts.streamChecks().toList(),
+                RunSecrets.computeSecretChecksums(plan, secrets),
+                PluginUsage.listExternalPlugins(plan, engine.catalog()),
+                matchedSecrets);
+        listener.onProblems(plan.warnings());
+        listener.onPlan(plan);
+        return new PlanResult.PreparedPlan(
+                fleet,
+                plan,
+                describeInvocation(loaded, plan).withSupplementaryPlanData(supplement),
+                new StalePlanCheck(engine.catalog()).computeFingerprints(plan.facts()),
+                () -> InventoryFingerprint.of(loaded.inventory()),
+                files,
+                false,
+                secrets,
+                driver);
     }
 
     /** Adds the inventory warnings, because an ignored setting may be the reason why a host is unreachable. */
@@ -345,14 +395,6 @@ final class PlanPreparer {
             }
         });
         return new NodeSet(nodes);
-    }
-
-    private List<Problem> checkControllerAccess(Plan plan) throws UsageException {
-        var problems = new ArrayList<Problem>();
-        for (var preflight : engine.catalog().extensions(PlanPreflight.class)) {
-            problems.addAll(preflight.checkControllerAccess(plan, engine.connector()));
-        }
-        return problems;
     }
 
     /** Returns the run's arguments for the journal, so that the run can be resumed. Secrets are omitted. */
@@ -379,7 +421,7 @@ final class PlanPreparer {
     }
 
     /** Returns the hosts that any step runs on, reads from or is delegated to, in inventory order. */
-    private static List<InventoryHost> findTargetHosts(RunbookLoadResult.LoadedRunbook loaded) {
+    static List<InventoryHost> findTargetHosts(RunbookLoadResult.LoadedRunbook loaded) {
         var hostNames = new LinkedHashSet<>(StepRequirementCollector.findOtherHosts(loaded));
 
         loaded.selectedSteps().forEach(step -> loaded.selectHostsOf(step).forEach(host -> hostNames.add(host.name())));

@@ -10,6 +10,7 @@ import dev.runbook.engine.runtime.planfile.HostFingerprint;
 import dev.runbook.engine.transport.NodeSet;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -23,6 +24,7 @@ public sealed interface PlanResult {
      * @param inventory computes the fingerprint of the inventory, for saving the plan
      * @param files the local files that were read during planning
      * @param saved whether the plan was read from a file
+     * @param driver present if the run needs its interpreter after the first stage has been planned
      */
     record PreparedPlan(
             NodeSet fleet,
@@ -32,11 +34,32 @@ public sealed interface PlanResult {
             Supplier<SortedMap<String, String>> inventory,
             ControllerFileAccess files,
             boolean saved,
-            Secrets secrets)
+            Secrets secrets,
+            Optional<StageDriver> driver)
             implements PlanResult, AutoCloseable {
+        /**
+         * Throws unless the plan is all that the run needs.
+         *
+         * @param operation completes "cannot", such as "save the plan"
+         */
+        public void requireSingleStage(String operation) throws UsageException {
+            if (plan.forecast().isPresent()) {
+                var boundary = plan.forecast().get().boundary();
+                throw new UsageException(
+                        Problem.at(
+                                boundary.position(),
+                                "several-stages",
+                                "cannot " + operation + ", because the run has more than one stage: "
+                                        + boundary.reason(),
+                                "apply the file directly, or pass the value as a variable so that no task depends on a result"));
+            }
+        }
+
         @Override
         public void close() {
-            fleet.close();
+            try (fleet) {
+                driver.ifPresent(StageDriver::close);
+            }
         }
     }
 

@@ -7,14 +7,18 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.language.playbooks.HostReader;
+import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /** Reads from hosts for the expansion of a playbook. It connects to a host only when that is needed. */
 final class PlaybookHostReader implements HostReader, AutoCloseable {
@@ -33,6 +37,14 @@ final class PlaybookHostReader implements HostReader, AutoCloseable {
     private final boolean allowsCommands;
     private final SequencedMap<String, Node> nodes = new LinkedHashMap<>();
 
+    /** The connections of the run, which this reader uses but does not close. */
+    private Map<String, Node> runNodes = Map.of();
+
+    private boolean isSimulated;
+
+    /** Each request to stop the run ends one pause. */
+    private final Semaphore stopRequests = new Semaphore(0);
+
     /** Creates a reader. Without a connector, every host is a simulated Debian host. */
     PlaybookHostReader(
             Optional<HostConnector> connector, HostFactGatherer facts, SecretResolver secrets, boolean allowsCommands) {
@@ -42,13 +54,29 @@ final class PlaybookHostReader implements HostReader, AutoCloseable {
         this.allowsCommands = allowsCommands;
     }
 
+    /** Switches to the connections of a run that is about to execute. */
+    void attach(NodeSet fleet, RunCancellationSignal interrupt) {
+        close();
+        runNodes = fleet.nodes();
+        isSimulated = fleet.isSimulated();
+        interrupt.addListener(stopRequests::release);
+    }
+
+    @Override
+    public void pause(Duration duration) throws InterruptedException {
+        if (!isSimulated) {
+            // The executor notices the request before it starts the next stage.
+            var _ = stopRequests.tryAcquire(duration.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
     private Optional<NodeSet> open(List<InventoryHost> hosts) {
         try {
-            if (connector.isEmpty() || connector.get().isSimulated(hosts)) {
+            if (isSimulated || connector.isEmpty() || connector.get().isSimulated(hosts)) {
                 return Optional.empty();
             }
             var missing = hosts.stream()
-                    .filter(host -> !nodes.containsKey(host.name()))
+                    .filter(host -> !nodes.containsKey(host.name()) && !runNodes.containsKey(host.name()))
                     .toList();
             if (!missing.isEmpty()) {
                 nodes.putAll(connector.get().open(missing).nodes());
@@ -58,7 +86,7 @@ final class PlaybookHostReader implements HostReader, AutoCloseable {
                     List.of(Problem.onCommandLine("unreachable", String.valueOf(e.getMessage()), "")));
         }
         var selected = new LinkedHashMap<String, Node>();
-        hosts.forEach(host -> selected.put(host.name(), nodes.get(host.name())));
+        hosts.forEach(host -> selected.put(host.name(), runNodes.getOrDefault(host.name(), nodes.get(host.name()))));
         return Optional.of(new NodeSet(selected));
     }
 
@@ -73,7 +101,9 @@ final class PlaybookHostReader implements HostReader, AutoCloseable {
                             }
                         },
                         () -> facts.assumeSamples(hosts));
-        return facts.toValues();
+        var values = facts.toValues();
+        values.keySet().retainAll(hosts.stream().map(InventoryHost::name).toList());
+        return values;
     }
 
     @Override
@@ -109,5 +139,6 @@ final class PlaybookHostReader implements HostReader, AutoCloseable {
     @Override
     public void close() {
         new NodeSet(nodes).close();
+        nodes.clear();
     }
 }

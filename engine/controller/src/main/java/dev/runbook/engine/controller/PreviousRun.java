@@ -45,6 +45,8 @@ public final class PreviousRun {
     private boolean filesChecked;
 
     private Secrets secrets = Secrets.NONE;
+
+    private Optional<RunbookLoadRequest> inventory = Optional.empty();
     private @Nullable RunState state;
 
     private PreviousRun(String id, List<RunEvent> events, Optional<NodeLockRequest> claim, Optional<RunLock> lock)
@@ -103,6 +105,8 @@ public final class PreviousRun {
         if (Files.exists(journal) && !Files.exists(earlier)) {
             Files.move(journal, earlier);
         }
+        // The rebuilt journal does not say how far the results are valid.
+        Files.deleteIfExists(store.resultsPath(id));
         // An epoch repeats only if the last takeover has recorded nothing on the hosts.
         Files.deleteIfExists(journal);
         store.recordUntrustedPlanDigest(id, untrustedPlanDigest);
@@ -194,6 +198,27 @@ public final class PreviousRun {
 
     Secrets secrets() {
         return secrets;
+    }
+
+    /** Sets the inventories and the passwords with which this process has connected to the hosts. */
+    void setInventory(RunbookLoadRequest request) {
+        inventory = Optional.of(request);
+    }
+
+    /** Returns the value of {@link #setInventory}. Throws {@link ReplayException} if there is none. */
+    RunbookLoadRequest inventory() {
+        return inventory.orElseThrow(() -> new ReplayException("the connections were not opened from an inventory"));
+    }
+
+    /** Throws if the run cannot go forward without the results of its earlier stages, which are unavailable for the given reason. */
+    void requireResumableWithoutResults(String reason, SuggestedCommand rollback) throws UsageException {
+        if (hasEnded() || state().phase() == RunState.RunPhase.BACKWARD) {
+            return;
+        }
+        if (!plan().hasLastStage() || RunSecrets.of(events).usesResultsInNewestStage()) {
+            throw new UsageException("cannot resume run " + id + ": " + reason
+                    + (isCommitted() ? "" : ". To roll the run back instead, run " + rollback.inBackticks()));
+        }
     }
 
     /** Throws if a secret input that is needed to resume or roll back the run is missing or has changed. */

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Prepares the run that takes back a finished run from the records on its hosts. Changes nothing. */
@@ -113,7 +114,8 @@ record RevertRunPreparer(Engine engine, PreviousRun earlier, RunbookLoadRequest 
                         () -> InventoryFingerprint.of(inventory),
                         new LocalFileReader(),
                         false,
-                        secrets);
+                        secrets,
+                        Optional.empty());
             }
         };
     }

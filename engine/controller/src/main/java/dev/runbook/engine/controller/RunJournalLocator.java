@@ -64,6 +64,9 @@ final class RunJournalLocator {
     TakeoverResult takeOver() throws UsageException, IOException {
         try {
             var run = find();
+            if (run.hasEnded()) {
+                Files.deleteIfExists(store.resultsPath(run.runId()));
+            }
             run.setSecrets(resolveSecrets(run));
             if (request.purpose() == RecoveryRequest.Purpose.REVERT) {
                 requireTrustedInvocation(run);
@@ -211,7 +214,19 @@ final class RunJournalLocator {
         var run = PreviousRun.of(request.run(), events);
         run.setSecrets(resolveSecrets(run));
         switch (request.purpose()) {
-            case RESUME -> run.requireSecrets(false);
+            case RESUME -> {
+                if (request.takeoverHost().isPresent()) {
+                    run.requireResumableWithoutResults(
+                            "the remaining tasks need the results of earlier tasks, and the hosts do not have them. Only the machine that started the run can resume it, from its own journal",
+                            SuggestedCommand.of(
+                                            "rollback",
+                                            run.runId(),
+                                            "--from-node",
+                                            request.takeoverHost().get())
+                                    .withInventory());
+                }
+                run.requireSecrets(false);
+            }
             case ROLLBACK -> {
                 run.requireUncommitted(engine.catalog());
                 run.requireSecrets(true);

@@ -1,9 +1,11 @@
 package dev.runbook.engine.controller;
 
 import dev.runbook.api.model.ConfirmationPrompt;
+import dev.runbook.api.model.Problem;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunObserver;
 import dev.runbook.engine.transport.NodeSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -24,6 +26,9 @@ public interface RunListener extends RunObserver {
     default ProgressTracker onRunStarted(NodeSet fleet, RunCancellationSignal interrupt) {
         return ProgressTracker.NONE;
     }
+
+    /** Called with the warnings of a later stage that the plan did not have. */
+    default void onWarnings(List<Problem> warnings) {}
 
     /** Called when the engine starts to check that the locked hosts still match the plan. */
     default ProgressTracker onDriftCheckStarted(Set<String> hosts) {

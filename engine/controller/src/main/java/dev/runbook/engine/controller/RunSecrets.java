@@ -95,6 +95,7 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
                 .flatMap(Action::streamSecretNames);
         var names = Stream.concat(
                         written, plan.facts().queries().stream().flatMap(AnsweredQuery::streamMatchedSecretNames))
+                .filter(name -> !isNamedByInterpreter(name))
                 .toList();
         var checks = new HashMap<String, String>();
         secrets.filterByName(names)
@@ -119,7 +120,8 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
 
     /** Throws if a secret that the plan needs is missing, or if a secret written to a file has changed. */
     public void requireSecretsForExecution(String run, Secrets secrets) throws UsageException {
-        requireSecretsPresent(run, secrets, streamUsedAndMatchedNames(streamActions()));
+        requireSecretsPresent(
+                run, secrets, streamUsedAndMatchedNames(streamActions()).filter(name -> !isNamedByInterpreter(name)));
         for (var name : new TreeSet<>(supplement.secretChecks().keySet())) {
             if (!computeSecretChecksum(Objects.requireNonNull(secrets.values().get(name)), run)
                     .equals(supplement.secretChecks().get(name))) {
@@ -128,6 +130,16 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
                         + " value with -e @FILE");
             }
         }
+    }
+
+    /** Returns whether only a replay of the interpreter can provide the value of a secret. */
+    private static boolean isNamedByInterpreter(String name) {
+        return SecretResolver.streamInputNames(name).anyMatch(input -> input.startsWith("runbook_secret_"));
+    }
+
+    boolean usesResultsInNewestStage() {
+        return new RunSecrets(new RunPlan(plan.listNewestSteps()), SupplementaryPlanData.NONE)
+                .listSecretNames().stream().anyMatch(RunSecrets::isNamedByInterpreter);
     }
 
     /** Throws if a secret that the rollback commands use is missing. A rollback needs no other secrets. */

@@ -54,6 +54,11 @@ public record RunStore(Path directory) {
         return runDirectory(run).resolve("journal.jsonl");
     }
 
+    /** Returns the private file with the results of an unfinished run that has several stages. */
+    public Path resultsPath(String run) {
+        return runDirectory(run).resolve("results");
+    }
+
     /** Returns the file that caches a successful run's measured downtime for later estimates. */
     public Path downtimePath(String run) {
         return runDirectory(run).resolve("journal.outage");
@@ -290,6 +295,7 @@ public record RunStore(Path directory) {
 
     void markAbandoned(String run, String overwritingRun) throws IOException {
         writeMarker(run, ABANDONED, overwritingRun);
+        Files.deleteIfExists(resultsPath(run));
     }
 
     /** Returns whether a run can never finish, because a later run has committed changes to the same paths. */

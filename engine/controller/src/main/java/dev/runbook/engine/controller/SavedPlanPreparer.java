@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Prepares a saved plan for execution and reports everything that has changed since planning. Changes nothing. */
 record SavedPlanPreparer(Engine engine, PlanListener listener) {
@@ -96,7 +97,8 @@ record SavedPlanPreparer(Engine engine, PlanListener listener) {
                     saved::inventory,
                     new LocalFileReader(),
                     true,
-                    secrets);
+                    secrets,
+                    Optional.empty());
         }
         return new PlanResult.PreflightFailure(problems);
     }

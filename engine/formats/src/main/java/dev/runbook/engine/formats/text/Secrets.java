@@ -32,6 +32,13 @@ public record Secrets(Map<String, SensitiveString> values) {
         return new Secrets(values);
     }
 
+    /** Returns these secrets together with others, which win if a name is in both. */
+    public Secrets with(Secrets others) {
+        var all = new HashMap<>(values);
+        all.putAll(others.values);
+        return new Secrets(all);
+    }
+
     /** Returns the secrets that have one of the given names. */
     public Secrets filterByName(Collection<String> names) {
         var selected = new HashMap<>(values);

@@ -20,6 +20,22 @@ public final class InventoryFingerprint {
         return fingerprints;
     }
 
+    /**
+     * Returns one hash of the hosts, their groups and their variables. The variables that start with {@code ansible_} are left out, so that a host can be reached in another way. The hash covers secrets, and must stay private.
+     */
+    public static String ofTaskVariables(Inventory inventory) {
+        var text = new StringBuilder();
+        for (var host : inventory.declared().orElse(inventory).hosts()) {
+            text.append(host.name()).append(host.groups()).append('\n');
+            new TreeMap<>(host.vars()).forEach((name, value) -> {
+                if (!name.startsWith("ansible_")) {
+                    text.append(name).append('=').append(value.toJavaValue()).append('\n');
+                }
+            });
+        }
+        return Sha256.hashText(text.toString());
+    }
+
     private static String toCanonicalText(InventoryHost host) {
         var text = new StringBuilder();
         text.append(host.groups()).append('\n');

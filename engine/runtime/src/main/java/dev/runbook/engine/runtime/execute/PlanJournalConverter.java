@@ -7,6 +7,7 @@ import dev.runbook.engine.formats.text.ProblemFormatter;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.plan.HandlerTrigger;
+import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.StepGuard;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,6 +88,14 @@ public final class PlanJournalConverter {
                 barrier,
                 triggers.isEmpty() ? Optional.empty() : Optional.of(triggers),
                 guards.isEmpty() ? Optional.empty() : Optional.of(guards));
+    }
+
+    /** Returns a journaled step as the planner of a later stage needs it. Its notes and diffs are missing. */
+    public static PlannedStep toPlannedStep(RunPlan.Step step) {
+        var hosts = new LinkedHashMap<String, HostPlan>();
+        step.actions().forEach((host, actions) -> hosts.put(host, new HostPlan(actions, List.of(), List.of())));
+        return new PlannedStep(
+                step.index(), step.name(), step.type(), step.roles(), hosts, step.commits(), step.rollsBack());
     }
 
     private static List<RunEvent.FileEdit> collectFileEdits(Plan plan) {

@@ -27,7 +27,8 @@ public final class RunCancellationSignal {
         listeners.forEach(Runnable::run);
     }
 
-    void addListener(Runnable listener) {
+    /** Adds a listener that runs on the thread of each request. */
+    public void addListener(Runnable listener) {
         listeners.add(listener);
     }
 }

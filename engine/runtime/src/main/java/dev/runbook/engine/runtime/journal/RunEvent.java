@@ -339,13 +339,15 @@ public sealed interface RunEvent {
         /**
          * A task has failed without a failed action, as when it cannot be evaluated or planned.
          *
-         * @param host empty if the failure does not belong to one host
+         * @param location the position in the source, as {@code FILE:LINE:COLUMN}, or an empty string
+         * @param host empty if the failure does not belong to one host, or if the reason names the host
          */
         @StoredName("cause.task-failed")
-        record TaskFailed(String task, Optional<String> host, String reason) implements StopCause {
+        record TaskFailed(String location, Optional<String> host, String reason) implements StopCause {
             public String describe() {
-                return "task \"" + task + "\" failed"
-                        + host.map(name -> " on " + name).orElse("") + ": " + reason;
+                return (location.isEmpty() ? "" : location + ": ")
+                        + host.map(name -> name + ": ").orElse("")
+                        + reason;
             }
         }
 

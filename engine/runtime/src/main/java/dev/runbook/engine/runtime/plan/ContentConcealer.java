@@ -10,9 +10,10 @@ import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.language.Concealment;
+import dev.runbook.engine.runtime.plan.StageLayout.HostFile;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,11 +32,19 @@ final class ContentConcealer {
     /** A path with a name from {@code mktemp -d} or from Java. Any other directory has its mode by someone's choice. */
     private static final Pattern GENERATED_DIRECTORY = Pattern.compile(".*(/tmp\\.\\w{10}|\\d{15})");
 
-    private record HostFile(String host, String path) {}
-
     private final Set<HostFile> privateFiles = new HashSet<>();
-    private final IdentityHashMap<Action, List<String>> destinations = new IdentityHashMap<>();
+    private final Map<Action, List<String>> destinations = new HashMap<>();
     private final Set<String> exemptStepTypes = new HashSet<>();
+
+    private final Set<HostFile> earlierPrivateFiles;
+
+    ContentConcealer(Set<HostFile> earlierPrivateFiles) {
+        this.earlierPrivateFiles = earlierPrivateFiles;
+    }
+
+    Set<HostFile> privateFiles() {
+        return privateFiles;
+    }
 
     /** Returns the action as the plan must have it, given the predicted states of the host around it. */
     Action inspect(
@@ -62,7 +71,7 @@ final class ContentConcealer {
                 conceals = true;
             }
         }
-        destinations.put(action, paths);
+        destinations.computeIfAbsent(action, _ -> new ArrayList<>()).addAll(paths);
         return conceals ? action.conceal() : action;
     }
 
@@ -73,8 +82,9 @@ final class ContentConcealer {
         }
         return step.mapHosts((host, plan) -> {
             var state = Objects.requireNonNull(finalStates.get(host));
-            Predicate<String> isHidden =
-                    path -> privateFiles.contains(new HostFile(host, path)) || isPrivate(state, path);
+            Predicate<String> isHidden = path -> privateFiles.contains(new HostFile(host, path))
+                    || earlierPrivateFiles.contains(new HostFile(host, path))
+                    || isPrivate(state, path);
             var actions = new ArrayList<Action>();
             for (var action : plan.actions()) {
                 actions.add(

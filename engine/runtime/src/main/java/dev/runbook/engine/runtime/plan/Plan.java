@@ -7,15 +7,27 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedSet;
 
 /**
- * All actions of a run for every host, computed before the first action is executed.
+ * All actions of one stage of a run for every host, computed before the first of them is executed.
  *
  * @param facts the facts that the plan is based on. The plan becomes stale if their fingerprint changes.
  * @param warnings the warnings for the user, including errors that the user chose to override
+ * @param forecast present if this is the first of several stages
  */
-public record Plan(RunIdentity run, String runbook, List<PlannedStep> steps, Facts facts, List<Problem> warnings) {
+public record Plan(
+        RunIdentity run,
+        String runbook,
+        List<PlannedStep> steps,
+        Facts facts,
+        List<Problem> warnings,
+        Optional<PlanForecast> forecast) {
+    public Plan(RunIdentity run, String runbook, List<PlannedStep> steps, Facts facts, List<Problem> warnings) {
+        this(run, runbook, steps, facts, warnings, Optional.empty());
+    }
+
     public Plan {
         steps = List.copyOf(steps);
         warnings = List.copyOf(warnings);
@@ -28,12 +40,14 @@ public record Plan(RunIdentity run, String runbook, List<PlannedStep> steps, Fac
 
     /** Returns whether any action modifies a host. As in Ansible, a reload of the unit files alone does not count. */
     public boolean hasChanges() {
-        return steps.stream()
-                .flatMap(step -> step.hosts().values().stream())
-                .flatMap(host -> host.actions().stream())
-                .anyMatch(action -> action.changesHostState()
-                        && !action.isDeclaredUnchanged()
-                        && (action.hasEffectToUndo() || !action.effects().isEmpty()));
+        return forecast.filter(PlanForecast::mayChangeHosts).isPresent()
+                || steps.stream()
+                        .flatMap(step -> step.hosts().values().stream())
+                        .flatMap(host -> host.actions().stream())
+                        .anyMatch(action -> action.changesHostState()
+                                && !action.isDeclaredUnchanged()
+                                && (action.hasEffectToUndo()
+                                        || !action.effects().isEmpty()));
     }
 
     /**
@@ -41,9 +55,10 @@ public record Plan(RunIdentity run, String runbook, List<PlannedStep> steps, Fac
      * has no prompt.
      */
     public boolean isObservationOnly() {
-        return steps.stream()
-                .allMatch(step ->
-                        step.question().isEmpty() && step.streamForwardActions().allMatch(Action::isObservation));
+        return forecast.isEmpty()
+                && steps.stream()
+                        .allMatch(step -> step.question().isEmpty()
+                                && step.streamForwardActions().allMatch(Action::isObservation));
     }
 
     /** Returns the state of a host that the plan predicts after its last step. */
@@ -60,6 +75,6 @@ public record Plan(RunIdentity run, String runbook, List<PlannedStep> steps, Fac
     /** Returns this plan without the diffs of its files, which only reports use. */
     public Plan withoutDiffs() {
         return new Plan(
-                run, runbook, steps.stream().map(PlannedStep::withoutDiffs).toList(), facts, warnings);
+                run, runbook, steps.stream().map(PlannedStep::withoutDiffs).toList(), facts, warnings, forecast);
     }
 }

@@ -24,6 +24,7 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.expression.ParameterBindingResult;
 import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.language.playbooks.StepResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -69,7 +70,22 @@ public final class Planner {
     private final CommandOutputRegistrar results = new CommandOutputRegistrar();
     private final NotificationTracker notifications = new NotificationTracker();
     private final GuardPlanner guards = new GuardPlanner();
-    private final ContentConcealer concealer = new ContentConcealer();
+    private final ContentConcealer concealer;
+    private final StageContext stage;
+    private final List<StageLayout.Placement> placements = new ArrayList<>();
+
+    /** The outputs of the current step, by executing host. */
+    private final Map<String, Map<String, Object>> currentOutputs = new HashMap<>();
+
+    /** The reasons why the current step fails without rejecting the plan, by executing host. */
+    private final Map<String, String> currentFailures = new HashMap<>();
+
+    /** Whether a step of the forecast could not be planned. */
+    private boolean isForecastIncomplete;
+
+    /** The number of planned steps that are not a forecast, including those of earlier stages. */
+    private int exactStepCount;
+
     private final List<Problem> problems = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
 
@@ -85,12 +101,17 @@ public final class Planner {
     /** Whether planning of the current step failed for any host. */
     private boolean refused;
 
-    private Planner(
+    /** Creates a planner for one call of {@link #planStage}. */
+    public Planner(
             Catalog catalog,
             RunbookLoadResult.LoadedRunbook loaded,
             Facts facts,
             RunIdentity run,
-            ControllerFileAccess files) {
+            ControllerFileAccess files,
+            StageContext stage) {
+        this.stage = stage;
+        this.concealer = new ContentConcealer(stage.earlier().privateFiles());
+        earlierEffects.addAll(stage.earlier().flags());
         this.loaded = loaded;
         this.facts = facts;
         this.predicted = facts;
@@ -110,12 +131,35 @@ public final class Planner {
             RunIdentity run,
             ControllerFileAccess files,
             List<Problem> skippedHostWarnings) {
-        var planner = new Planner(catalog, loaded, facts, run, files);
-        skippedHostWarnings.forEach(planner::reportProblem);
-        return planner.plan();
+        return new Planner(catalog, loaded, facts, run, files, StageContext.ofOnlyStage())
+                .planStage(skippedHostWarnings);
     }
 
-    private PlanningResult plan() {
+    /** Hides in a step the content of the files that are private in the result of {@link #planStage}. */
+    public PlannedStep concealPrivateFiles(PlannedStep step) {
+        return concealer.complete(step, states);
+    }
+
+    /** Returns the layout of the stage that {@link #planStage} has planned. */
+    public StageLayout layout() {
+        return new StageLayout(placements, concealer.privateFiles());
+    }
+
+    /** Returns the forecast within the result of {@link #planStage}, for the first stage of a run. */
+    public PlanForecast extractForecast(Plan plan) {
+        var later = new Plan(
+                run,
+                plan.runbook(),
+                plan.steps().subList(exactStepCount, plan.steps().size()),
+                facts,
+                List.of());
+        return new PlanForecast(
+                stage.boundaries().firstEntry().getValue(), later.steps(), isForecastIncomplete || later.hasChanges());
+    }
+
+    /** Plans the steps. The plan does not repeat the steps of earlier stages, but continues their indexes. */
+    public PlanningResult planStage(List<Problem> skippedHostWarnings) {
+        skippedHostWarnings.forEach(this::reportProblem);
         // A playbook reports the hosts that it skips, but an earlier warning may also have the reason.
         var skipped = UnreachableHostPolicy.findHostsDeclaredUnreachable(List.copyOf(problems));
         for (var warning : loaded.warnings()) {
@@ -123,14 +167,23 @@ public final class Planner {
                 reportProblem(warning);
             }
         }
-        var steps = new ArrayList<PlannedStep>();
+        var steps = new ArrayList<>(stage.earlier().steps());
+        int firstStep = steps.size();
+        exactStepCount = firstStep;
         var tasksWithoutUndo = new ArrayList<String>();
+        var checkedPositions = new HashSet<Integer>();
+        var boundaryProblems = new ArrayList<Problem>();
         boolean previousWasFree = false;
         boolean previousWasFileStep = false;
         var batchOrder = orderHosts(new PlanRule.PendingStep(facts, facts, Map.of(), Map.of()));
         for (var scheduled : ScheduledStep.schedule(loaded, facts, batchOrder)) {
             var step = scheduled.step();
             position = scheduled.position();
+            if (checkedPositions.add(position)) {
+                stage.checkBoundary(position, earlierEffects).ifPresent(boundaryProblems::add);
+            }
+            currentOutputs.clear();
+            currentFailures.clear();
             refused = false;
             var nodes = Map.copyOf(states);
             var scopes = new LinkedHashMap<String, ExpressionScope>();
@@ -149,6 +202,7 @@ public final class Planner {
             for (var part : rolling ? planned.splitByHost(orderHosts(pending)) : List.of(planned)) {
                 applyRules(step, part, nodes);
                 steps.add(part);
+                recordPlacements(step, part, scopes);
                 if (part.canStopRollback() && step.when().orElse(null) instanceof StepWhenCondition.TaskCondition) {
                     tasksWithoutUndo.add((part.index() + 1) + " (" + part.name() + ")");
                 }
@@ -156,21 +210,50 @@ public final class Planner {
                 guards.recordResults(step, part, scopes, nodes);
             }
             // The state after a step that cannot be planned is unknown, so later steps would report spurious errors.
-            if (refused && !step.call().type().hasRole(StepExecutionRole.READ_ONLY)) {
+            if (refused && !stage.isForecast(position) && !step.call().type().hasRole(StepExecutionRole.READ_ONLY)) {
                 break;
             }
         }
-        steps.replaceAll(step -> concealer.complete(step, states));
+        if (!refused) {
+            stage.checkBoundary(loaded.selectedSteps().size(), earlierEffects).ifPresent(boundaryProblems::add);
+        }
+        if (!boundaryProblems.isEmpty()) {
+            problems.add(boundaryProblems.getFirst());
+        }
+        steps.subList(firstStep, steps.size()).replaceAll(step -> concealer.complete(step, states));
         if (problems.stream().anyMatch(Problem::isError)) {
             return new PlanningResult.RejectedPlan(deduplicateProblems());
         }
-        warnAboutTasksWithoutUndo(tasksWithoutUndo);
-        var scheduled = new RollbackRestartScheduler(steps, facts, run, this::reportProblem).deferRollbackRestarts();
+        if (firstStep == 0) {
+            warnAboutTasksWithoutUndo(tasksWithoutUndo);
+        }
+        var scheduled = new RollbackRestartScheduler(steps, facts, run, this::reportProblem)
+                .deferRollbackRestarts()
+                .subList(firstStep, steps.size());
         var plan = new Plan(run, loaded.runbook().name(), scheduled, facts, problems);
         for (var rule : rules) {
             plan = rule.completePlan(plan);
         }
         return new PlanningResult.SuccessfulPlan(plan);
+    }
+
+    private void recordPlacements(Step step, PlannedStep planned, Map<String, ExpressionScope> scopes) {
+        if (stage.isForecast(position)) {
+            return;
+        }
+        exactStepCount = planned.index() + 1;
+        for (var host : planned.hosts().keySet()) {
+            var scope = scopes.get(host);
+            if (scope != null) {
+                placements.add(new StageLayout.Placement(
+                        new StepResult.Key(step.index(), scope.host().name()),
+                        planned.index(),
+                        host,
+                        !currentOutputs.containsKey(host),
+                        Optional.ofNullable(currentFailures.get(host)),
+                        currentOutputs.getOrDefault(host, Map.of())));
+            }
+        }
     }
 
     private void warnAboutTasksWithoutUndo(List<String> names) {
@@ -269,7 +352,8 @@ public final class Planner {
     private void reportProblem(Problem problem) {
         var where = problem.where() instanceof Problem.ProblemLocation.HostLocation onHost ? onHost.host() : "";
         if (reported.add(where + "\n" + problem.isError() + problem.code() + "\n" + problem.summary())) {
-            problems.add(problem);
+            // The hosts may be in another state when the run reaches a step of the forecast.
+            problems.add(stage.isForecast(position) ? problem.asWarning() : problem);
         }
     }
 
@@ -378,12 +462,7 @@ public final class Planner {
                     .ifPresent(this::reportProblem);
         }
         if (!scopes.isEmpty()) {
-            var effects = step.call().resolvePreconditionsAndEffects(loaded.inputs());
-            earlierEffects.addAll(effects.sets());
-            earlierEffects.removeAll(effects.clears());
-            if (step.call().type().hasRole(StepExecutionRole.CHECKPOINT)) {
-                earlierEffects.removeIf(HostStateFlag::isClearedByCheckpoint);
-            }
+            EarlierStages.applyEffects(earlierEffects, step, loaded);
         }
         return new PlannedStep(
                 index,
@@ -473,10 +552,11 @@ public final class Planner {
                 yield false;
             }
             case StepPlan.PlanningFailure(var causes)
-            when step.onFailure() == Step.FailurePolicy.CONTINUE
-                    && GuardPlanner.findTask(step, scope).isPresent() -> {
-                var note = "fails, and the task ignores errors: "
-                        + concealment.applyTo(causes.getFirst()).summary();
+            when stage.judgedSteps().contains(step.index()) || stage.isForecast(position) -> {
+                var reason = concealment.applyTo(causes.getFirst()).summary();
+                currentFailures.put(host, reason);
+                isForecastIncomplete |= stage.isForecast(position);
+                var note = (stage.isForecast(position) ? "cannot be planned before the run: " : "fails: ") + reason;
                 plans.put(host, new HostPlan(List.of(), List.of(note), List.of()));
                 yield false;
             }
@@ -497,6 +577,7 @@ public final class Planner {
             }
             case StepPlan.PlannedActions planned -> {
                 planned.warnings().forEach(this::reportProblem);
+                currentOutputs.put(host, planned.outputs());
                 var actions = new ArrayList<Action>();
                 var state = context.predictedHostState();
 

@@ -241,10 +241,10 @@ public final class RunJsonOutputMapper {
                 new RunEventJsonOutput.FailureCause(
                         JsonOutputEnums.CauseKind.ACTION_FAILED,
                         OptionalInt.empty(),
-                        Optional.of(failed.task()),
+                        Optional.empty(),
                         failed.host(),
                         Optional.empty(),
-                        JsonOutputMapper.of(OperationFailure.of(failed.reason())));
+                        JsonOutputMapper.of(OperationFailure.of(failed.describe())));
             case RunEvent.StopCause.StopRequested(var by) ->
                 new RunEventJsonOutput.FailureCause(
                         JsonOutputEnums.CauseKind.REQUESTED,

@@ -78,6 +78,10 @@ public record InvocationEnvironment(
                 .resolveSibling("")
                 .toAbsolutePath()
                 .normalize();
+        return withWorkingDirectory(directory);
+    }
+
+    public InvocationEnvironment withWorkingDirectory(Path directory) {
         return new InvocationEnvironment(directory, home, user, remote, ansible, vault, identities, shippedRunbooks);
     }
 

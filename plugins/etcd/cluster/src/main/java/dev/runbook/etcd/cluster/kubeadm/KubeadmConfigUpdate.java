@@ -183,7 +183,7 @@ public final class KubeadmConfigUpdate {
         // settings would raise the alarm again.
         boolean rollsBack = !ClusterFacts.from(plan.facts()).hasAlarms();
         steps.add(new PlannedStep(
-                steps.size(),
+                steps.isEmpty() ? 0 : steps.getLast().index() + 1,
                 "Record the changes in kubeadm-config",
                 STEP_TYPE,
                 Set.of(),

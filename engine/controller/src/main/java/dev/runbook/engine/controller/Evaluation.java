@@ -1,0 +1,209 @@
+package dev.runbook.engine.controller;
+
+import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.model.Sha256;
+import dev.runbook.engine.formats.text.Secrets;
+import dev.runbook.engine.language.playbooks.Forecast;
+import dev.runbook.engine.language.playbooks.HostReader;
+import dev.runbook.engine.language.playbooks.Interpreter;
+import dev.runbook.engine.language.playbooks.Progress;
+import dev.runbook.engine.language.playbooks.StepResult;
+import dev.runbook.engine.language.playbooks.Verdict;
+import dev.runbook.engine.runtime.execute.PlanJournalConverter;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.StepVerdict;
+import dev.runbook.engine.runtime.plan.EarlierStages;
+import dev.runbook.engine.runtime.plan.PlannedStep;
+import dev.runbook.engine.runtime.plan.StageLayout;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** One interpreter, and how its stages so far relate to the plan. A live run and a replay make the same calls. */
+final class Evaluation implements AutoCloseable {
+    private static final String PLANNED = "planned stage";
+    private static final String OUTCOME = "outcome";
+
+    /** A planned stage. {@code digest} identifies the tasks from which the stage was planned. */
+    private record StoredStage(String digest, int stepCount, StageLayout layout) {}
+
+    private final Interpreter interpreter;
+    private final ResultsFile results;
+    private final EarlierStages earlier = new EarlierStages();
+    private final Map<StepResult.Key, StageLayout.Placement> placements = new HashMap<>();
+    private final Map<String, SensitiveString> secrets = new HashMap<>();
+
+    /** The index of the first step of each planned stage, by the number of the stage. */
+    private final NavigableMap<Integer, Integer> firstSteps = new TreeMap<>();
+
+    /** The earlier attempts of the task that each host is retrying. */
+    private final Map<String, List<Verdict>> attempts = new HashMap<>();
+
+    private final List<StepVerdict> newVerdicts = new ArrayList<>();
+    private List<StageLayout.Placement> newestPlacements = List.of();
+    private @Nullable Progress progress;
+
+    Evaluation(Interpreter interpreter, ResultsFile results) {
+        this.interpreter = interpreter;
+        this.results = results;
+    }
+
+    Progress start() {
+        return accept(interpreter.start());
+    }
+
+    Forecast forecast(HostReader reader) {
+        return interpreter.forecast(reader);
+    }
+
+    Progress progress() {
+        return Objects.requireNonNull(progress, "the interpreter has not started");
+    }
+
+    /** Stores the outcome of the current stage, and evaluates the tasks that follow. */
+    Progress advance(StageOutcome outcome) {
+        results.append(OUTCOME, outcome);
+        return evaluateAfter(outcome);
+    }
+
+    /** Returns the outcome of the current stage that an earlier process has stored without journaling what follows. */
+    StageOutcome findStoredOutcome() {
+        return results.peek(OUTCOME, StageOutcome.class).orElse(StageOutcome.EMPTY);
+    }
+
+    /** Stores how the current stage has been planned. */
+    void recordPlan(Progress.Stage stage, StagePlanner.PlannedStage planned) {
+        var steps = planned.plan().steps();
+        results.append(PLANNED, new StoredStage(computeDigest(stage), steps.size(), planned.layout()));
+        addStage(stage, steps, planned.layout());
+    }
+
+    /** Starts the interpreter, and repeats the stored calls. Throws {@link ReplayException} if the tasks differ. */
+    void replay(RunPlan plan) {
+        var current = start();
+        while (results.isReplaying()) {
+            if (results.peek(PLANNED, StoredStage.class).isEmpty()) {
+                if (current instanceof Progress.Failure failure
+                        && failure.floor().isEmpty()) {
+                    throw describeDifference(current);
+                }
+                current = evaluateAfter(results.take(OUTCOME, StageOutcome.class));
+                continue;
+            }
+            var stored = results.take(PLANNED, StoredStage.class);
+            if (!(current instanceof Progress.Stage stage)
+                    || !computeDigest(stage).equals(stored.digest())) {
+                throw describeDifference(current);
+            }
+            int first = earlier.steps().size();
+            addStage(
+                    stage,
+                    plan.steps().subList(first, first + stored.stepCount()).stream()
+                            .map(PlanJournalConverter::toPlannedStep)
+                            .toList(),
+                    stored.layout());
+        }
+        newVerdicts.clear();
+    }
+
+    /** A new error, such as a missing vault password, explains the difference best. */
+    private static ReplayException describeDifference(Progress current) {
+        return StageDriver.toCause(current instanceof Progress.Failure failure ? failure.problems() : List.of())
+                .map(cause -> new ReplayException(cause.describe()))
+                .orElseGet(ReplayException::forDifferentTasks);
+    }
+
+    private static String computeDigest(Progress.Stage stage) {
+        var text = new StringBuilder().append(stage.isLast());
+        for (var step : stage.runbook().selectedSteps()) {
+            text.append('\n').append(List.of(step.index(), step.call().type().name(), step.name()));
+        }
+        return Sha256.hashText(text.toString());
+    }
+
+    private void addStage(Progress.Stage stage, List<PlannedStep> steps, StageLayout layout) {
+        firstSteps.put(stage.number(), earlier.steps().size());
+        earlier.add(stage.runbook(), steps, layout);
+        newestPlacements = layout.placements();
+        newestPlacements.forEach(placement -> placements.put(placement.source(), placement));
+    }
+
+    private Progress evaluateAfter(StageOutcome outcome) {
+        return accept(outcome.isAborted() ? interpreter.abort(outcome.toMap()) : interpreter.next(outcome.toMap()));
+    }
+
+    private Progress accept(Progress next) {
+        progress = next;
+        switch (next) {
+            case Progress.Stage stage -> {
+                stage.secrets().forEach((name, value) -> secrets.put(name, new SensitiveString(value)));
+                stage.verdicts().forEach(this::acceptVerdict);
+            }
+            case Progress.Failure failure -> failure.verdicts().forEach(this::acceptVerdict);
+            case Progress.EscalationNeeded() -> {}
+        }
+        return next;
+    }
+
+    private void acceptVerdict(Verdict verdict) {
+        var earlierAttempts = attempts.computeIfAbsent(verdict.key().host(), _ -> new ArrayList<>());
+        var status = switch (verdict.status()) {
+            case OK -> StepVerdict.Status.OK;
+            case HANDLED, RETRIED -> StepVerdict.Status.HANDLED;
+            case FAILED -> StepVerdict.Status.FAILED;
+        };
+        addVerdict(verdict, status);
+        if (verdict.status() == Verdict.Status.RETRIED) {
+            earlierAttempts.add(verdict);
+            return;
+        }
+        if (status == StepVerdict.Status.FAILED) {
+            earlierAttempts.forEach(attempt -> addVerdict(attempt, status));
+        }
+        earlierAttempts.clear();
+    }
+
+    private void addVerdict(Verdict verdict, StepVerdict.Status status) {
+        var placement = placements.get(verdict.key());
+        // A cleanup stage has no steps for an unreachable host.
+        if (placement != null) {
+            newVerdicts.add(new StepVerdict(placement.step(), placement.executingHost(), verdict.changed(), status));
+        }
+    }
+
+    /** Returns the verdicts since the previous call. */
+    List<StepVerdict> takeVerdicts() {
+        var taken = List.copyOf(newVerdicts);
+        newVerdicts.clear();
+        return taken;
+    }
+
+    /** Returns the index of the first step that belongs to the given stage or a later one. */
+    int findFirstStep(int stage) {
+        var planned = firstSteps.ceilingEntry(stage);
+        return planned == null ? earlier.steps().size() : planned.getValue();
+    }
+
+    List<StageLayout.Placement> newestPlacements() {
+        return newestPlacements;
+    }
+
+    EarlierStages earlierStages() {
+        return earlier;
+    }
+
+    /** Returns the secrets that the interpreter has named so far. */
+    Secrets secrets() {
+        return new Secrets(secrets);
+    }
+
+    @Override
+    public void close() {
+        interpreter.close();
+    }
+}

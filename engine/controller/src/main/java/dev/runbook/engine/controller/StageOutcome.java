@@ -1,0 +1,106 @@
+package dev.runbook.engine.controller;
+
+import dev.runbook.api.action.CommandOptions;
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.CommandResult;
+import dev.runbook.engine.language.playbooks.StepResult;
+import dev.runbook.engine.runtime.execute.StageResults;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.plan.HostPlan;
+import dev.runbook.engine.runtime.plan.StageLayout;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The results of a stage in the terms of the interpreter, as the results file stores them.
+ *
+ * @param isAborted whether the stage could not be planned or finished
+ */
+record StageOutcome(boolean isAborted, List<Entry> entries) {
+    static final StageOutcome EMPTY = new StageOutcome(false, List.of());
+    static final StageOutcome NOT_PLANNED = new StageOutcome(true, List.of());
+
+    record Entry(StepResult.Key key, StepResult result) {}
+
+    Map<StepResult.Key, StepResult> toMap() {
+        var results = new LinkedHashMap<StepResult.Key, StepResult>();
+        entries.forEach(entry -> results.put(entry.key(), entry.result()));
+        return results;
+    }
+
+    /** Returns what a step has done on a host, or empty if the step has no known outcome there. */
+    static Optional<StepResult> findResult(StageLayout.Placement placement, RunState state, StageResults results) {
+        var host = placement.executingHost();
+        var step = state.steps().get(placement.step());
+        if (step == null) {
+            return Optional.empty();
+        }
+        if (placement.failure().isPresent()) {
+            return Optional.of(createFailure(placement.failure().get(), Optional.empty()));
+        }
+        var actions = step.actionsOn(host);
+        var ended = results.resultsOf(placement.step(), host);
+        var status = placement.skipped() ? StepResult.Status.SKIPPED : StepResult.Status.UNCHANGED;
+        Optional<CommandResult> output = Optional.empty();
+        for (int index = 0; index < actions.size(); index++) {
+            var action = actions.get(index);
+            if (!action.direction().appliesToNormalRun()) {
+                continue;
+            }
+            var result = index < ended.size() ? ended.get(index) : new ActionResult.NotStartedResult();
+            if (result.findOutput().isPresent()) {
+                output = result.findOutput();
+            }
+            switch (result) {
+                case ActionResult.SuccessResult _ -> {
+                    if (HostPlan.notifiesHandlers(action)) {
+                        status = StepResult.Status.CHANGED;
+                    }
+                }
+                case ActionResult.UnchangedResult _ -> {
+                    if (result.isSkipped()) {
+                        status = StepResult.Status.SKIPPED;
+                    }
+                }
+                case ActionResult.FailedResult _, ActionResult.PreconditionFailedResult _ -> {
+                    return Optional.of(
+                            createFailure(result.findFailure().orElseThrow().summary(), output));
+                }
+                case ActionResult.NotStartedResult _,
+                        ActionResult.UndeliveredResult _,
+                        ActionResult.UnknownOutcomeResult _,
+                        ActionResult.LockLostResult _ -> {
+                    return Optional.empty();
+                }
+            }
+        }
+        return Optional.of(new StepResult(status, "", output, placement.outputs()));
+    }
+
+    static StepResult createFailure(String message, Optional<CommandResult> output) {
+        return new StepResult(StepResult.Status.FAILED, message, output, Map.of());
+    }
+
+    /** Returns whether a command has exited, and the interpreter needs its output, but the results lack that output. */
+    static boolean isOutputLost(StageLayout.Placement placement, RunPlan plan, StageResults results) {
+        var actions = plan.steps().get(placement.step()).actionsOn(placement.executingHost());
+        var ended = results.resultsOf(placement.step(), placement.executingHost());
+        for (int index = 0; index < ended.size(); index++) {
+            var result = ended.get(index);
+            boolean hasExited = result instanceof ActionResult.SuccessResult
+                    || (result instanceof ActionResult.FailedResult failed
+                            && failed.failure().exitCode().isPresent());
+            if (hasExited
+                    && result.findOutput().isEmpty()
+                    && actions.get(index) instanceof RunCommandAction command
+                    && command.options().flatMap(CommandOptions::resultName).isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,52 @@
+package dev.runbook.engine.runtime.plan;
+
+import dev.runbook.api.step.HostStateFlag;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.Step;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** What the planner knows about the stages that a run has already planned. */
+public final class EarlierStages {
+    private final List<PlannedStep> steps = new ArrayList<>();
+    private final Set<HostStateFlag> flags = new HashSet<>();
+    private final Set<StageLayout.HostFile> privateFiles = new HashSet<>();
+
+    /** Adds a stage, given its steps before and after planning. */
+    public void add(RunbookLoadResult.LoadedRunbook source, List<PlannedStep> planned, StageLayout layout) {
+        steps.addAll(planned);
+        privateFiles.addAll(layout.privateFiles());
+        var placed = new HashSet<Integer>();
+        layout.placements().forEach(placement -> placed.add(placement.source().step()));
+        for (var step : source.selectedSteps()) {
+            if (placed.contains(step.index())) {
+                applyEffects(flags, step, source);
+            }
+        }
+    }
+
+    static void applyEffects(Set<HostStateFlag> flags, Step step, RunbookLoadResult.LoadedRunbook source) {
+        var effects = step.call().resolvePreconditionsAndEffects(source.inputs());
+        flags.addAll(effects.sets());
+        flags.removeAll(effects.clears());
+        if (step.call().type().hasRole(StepExecutionRole.CHECKPOINT)) {
+            flags.removeIf(HostStateFlag::isClearedByCheckpoint);
+        }
+    }
+
+    public List<PlannedStep> steps() {
+        return Collections.unmodifiableList(steps);
+    }
+
+    Set<HostStateFlag> flags() {
+        return flags;
+    }
+
+    Set<StageLayout.HostFile> privateFiles() {
+        return privateFiles;
+    }
+}

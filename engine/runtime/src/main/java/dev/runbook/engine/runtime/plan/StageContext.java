@@ -1,0 +1,61 @@
+package dev.runbook.engine.runtime.plan;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.HostStateFlag;
+import dev.runbook.engine.language.playbooks.Forecast;
+import dev.runbook.engine.language.playbooks.Progress;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The position in a run of the steps that the planner gets.
+ *
+ * @param judgedSteps the runbook indexes of the steps whose failure in planning is a result, and not an error
+ * @param boundaries the ends of stages, by the number of the given steps before them. The steps after the first boundary are a forecast, in which a step that cannot be planned only gets a note.
+ */
+public record StageContext(
+        EarlierStages earlier, Set<Integer> judgedSteps, SortedMap<Integer, Progress.Boundary> boundaries) {
+
+    /** Returns the context of a run that has only one stage. */
+    public static StageContext ofOnlyStage() {
+        return new StageContext(new EarlierStages(), Set.of(), new TreeMap<>());
+    }
+
+    public static StageContext of(EarlierStages earlier, Progress.Stage stage) {
+        var boundaries = new TreeMap<Integer, Progress.Boundary>();
+        stage.boundary()
+                .ifPresent(end -> boundaries.put(stage.runbook().selectedSteps().size(), end));
+        return new StageContext(earlier, stage.judgedSteps(), boundaries);
+    }
+
+    /** Returns the context for planning the first stage together with the steps of its forecast. */
+    public StageContext withForecast(Forecast forecast) {
+        var all = new TreeMap<>(boundaries);
+        forecast.boundaries().forEach((count, end) -> all.putIfAbsent(boundaries.firstKey() + count, end));
+        return new StageContext(earlier, judgedSteps, all);
+    }
+
+    boolean isForecast(int position) {
+        return !boundaries.isEmpty() && position >= boundaries.firstKey();
+    }
+
+    /** Returns an error if a stage ends at a position where the run must not depend on the controller's results. */
+    Optional<Problem> checkBoundary(int position, Set<HostStateFlag> flags) {
+        var boundary = boundaries.get(position);
+        if (boundary == null || flags.stream().noneMatch(HostStateFlag::mustChangeOnAllHostsTogether)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Problem.at(
+                        boundary.position(),
+                        "unsafe-stage-boundary",
+                        "a stage cannot end "
+                                + (flags.contains(HostStateFlag.COMMITTED)
+                                        ? "after the commit"
+                                        : "during an outage or an uncommitted change of the cluster")
+                                + ", but " + boundary.reason(),
+                        "obtain the value before the steps that change the cluster, or move the task into a separate run. To wait for a condition, use `wait-for`"));
+    }
+}
