@@ -2,6 +2,7 @@ package dev.runbook.api.action;
 
 import dev.runbook.api.model.StoredName;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One action of a restart that a rollback performs after it has restored a service's files. The action belongs to the
@@ -9,12 +10,17 @@ import java.util.List;
  *
  * @param restartStep the index of the step that restarts the service in normal execution
  * @param undo the action that the rollback performs
+ * @param position the index of the step that changed the files, if that step is in an earlier stage. The action then belongs to the restart step instead.
  */
 @StoredName("restart.deferred")
-public record DeferredRestartAction(int restartStep, Action undo) implements Action {
+public record DeferredRestartAction(int restartStep, Action undo, Optional<Integer> position) implements Action {
+    public DeferredRestartAction(int restartStep, Action undo) {
+        this(restartStep, undo, Optional.empty());
+    }
+
     @Override
     public List<Effect> effects() {
-        return List.of(new Effect.RepeatsRestart(restartStep));
+        return List.of(new Effect.RepeatsRestart(restartStep, position));
     }
 
     @Override

@@ -138,5 +138,9 @@ public sealed interface Effect {
     record RecordsState() implements Effect {}
 
     /** In a rollback, repeats a part of the restart in the step with the given index. Only the planner adds this effect. */
-    record RepeatsRestart(int step) implements Effect {}
+    record RepeatsRestart(int step, Optional<Integer> position) implements Effect {
+        public RepeatsRestart(int step) {
+            this(step, Optional.empty());
+        }
+    }
 }

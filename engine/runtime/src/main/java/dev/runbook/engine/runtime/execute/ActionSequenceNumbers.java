@@ -9,8 +9,8 @@ import java.util.List;
  * Assigns the sequence numbers that identify actions in the journal on each host. An action keeps its number across
  * retries unless it must be executed again.
  *
- * <p>A number is {@code (epoch - 1) * 10^13 + kind * 10^12 + step * 1000 + position}. The kind is 0 for a forward action
- * and 1 for an undo action. commands.sh, services.sh and command-files.sh read these digits too.
+ * <p>A number is {@code (epoch - 1) * 10^13 + kind * 10^12 + step * 1000 + position}. The kind is 0 for a forward action,
+ * 1 for an undo action, and 2 for an undo action of a restart duty. commands.sh, services.sh and command-files.sh read these digits too.
  */
 public final class ActionSequenceNumbers {
     /** The maximum number of actions per step, and also of undo actions per step. */
@@ -18,6 +18,7 @@ public final class ActionSequenceNumbers {
 
     private static final long PER_KIND = 1_000_000_000_000L;
     private static final long FIRST_UNDO = PER_KIND;
+    private static final long FIRST_DUTY = 2 * PER_KIND;
     private static final long PER_EPOCH = 10 * PER_KIND;
 
     private ActionSequenceNumbers() {}
@@ -77,8 +78,13 @@ public final class ActionSequenceNumbers {
         return (int) (number % PER_KIND / PER_STEP);
     }
 
-    static long computeUndoSequenceNumber(int step, int number) {
-        return FIRST_UNDO + step * PER_STEP + number;
+    static long computeUndoSequenceNumber(int step, StepRollbackActions.UndoAction undo) {
+        return (undo.isDuty() ? FIRST_DUTY : FIRST_UNDO) + step * PER_STEP + undo.number();
+    }
+
+    /** Returns whether the number is that of an undo action that runs in the turn of its step, which a duty does not. */
+    static boolean isUndoInOrder(long number) {
+        return isUndo(number) && toBaseSequenceNumber(number) < FIRST_DUTY;
     }
 
     /** Returns the name of the record that an action shares with its undo actions. Both arguments are zero-based. */

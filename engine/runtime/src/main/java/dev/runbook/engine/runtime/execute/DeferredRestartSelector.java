@@ -3,16 +3,22 @@ package dev.runbook.engine.runtime.execute;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.engine.runtime.journal.RestartDuty;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
 import dev.runbook.engine.runtime.journal.StepState;
 import dev.runbook.engine.runtime.plan.RollbackRestartScheduler;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -25,14 +31,88 @@ final class DeferredRestartSelector {
 
     private record Restart(int step, String host) {}
 
-    /** Returns the steps that a rollback covers. Actions that need no undo have the status {@code NOT_STARTED}. */
-    static NavigableMap<Integer, StepState> listStepsToUndo(RunState state) {
+    /**
+     * A part of a rollback: the undo of a step, or the {@link RestartDuty} of a step.
+     *
+     * @param position the index of the step that the rollback has reached, which is lower than {@code number} for a duty
+     * @param step the step with the index {@code number}. Actions that are not undone now have the status {@code NOT_STARTED}.
+     */
+    record StepUndo(int position, int number, StepState step, List<String> hosts) {
+        StepUndo withHosts(List<String> selected) {
+            return new StepUndo(position, number, step, selected);
+        }
+    }
+
+    /** Returns the parts of the current pass of a rollback, in order. A duty whose position the pass does not reach comes last. */
+    static List<StepUndo> listUndos(RunState state) {
+        var steps = listStepsToUndo(state);
+        var undos = new ArrayList<StepUndo>();
+        var duties = new ArrayList<StepUndo>();
+        steps.forEach((number, step) -> {
+            var hosts = List.copyOf(new TreeSet<>(step.actions().keySet()));
+            var recorded = Objects.requireNonNull(state.steps().get(number));
+            var own = step;
+            var byPosition = new TreeMap<Integer, StepState>();
+            for (var duty : RestartDuty.listIn(number, recorded)) {
+                own = duty.withStatus(own, ActionStatus.NOT_STARTED);
+                own = withActionStatus(
+                        own, duty.host(), findActionsWithReplacedUndo(recorded, duty.host()), ActionStatus.NOT_STARTED);
+                if (isDue(duty, recorded, steps.firstKey())) {
+                    var selected = byPosition.computeIfAbsent(duty.position(), _ -> withNothingToUndo(recorded));
+                    byPosition.put(duty.position(), duty.withStatus(selected, ActionStatus.DONE));
+                }
+            }
+            undos.add(new StepUndo(number, number, own, hosts));
+            byPosition.forEach((position, selected) -> duties.add(new StepUndo(position, number, selected, hosts)));
+        });
+        // A rollback repeats restarts in the order of the runbook, and then starts stopped units in reverse order.
+        duties.sort(Comparator.comparingInt(
+                duty -> stopsService(duty.step()) ? Integer.MAX_VALUE - duty.number() : duty.number()));
+        undos.addAll(duties);
+        undos.sort(Comparator.comparingInt(StepUndo::position).reversed());
+        return undos;
+    }
+
+    private static boolean isDue(RestartDuty duty, StepState restart, int firstUndone) {
+        boolean isIntermediate = duty.indexes().stream()
+                .map(restart.actionsOn(duty.host())::get)
+                .anyMatch(RollbackRestartScheduler::isIntermediateRestart);
+        if (isIntermediate && duty.position() < firstUndone) {
+            return false;
+        }
+        // A service that `always` has stopped stays stopped.
+        if (stopsService(restart) && restart.isCleanup()) {
+            return false;
+        }
+        // A reload of unit files counts, although it has no undo of its own.
+        return restart.hasAction(
+                        duty.host(),
+                        (action, status) -> action.changesHostState()
+                                && action.direction().appliesToNormalRun()
+                                && status.hasEverBegun())
+                && restart.status(duty.host(), duty.indexes().getFirst()) != ActionStatus.UNDONE;
+    }
+
+    private static boolean stopsService(StepState step) {
+        return step.actions().values().stream().anyMatch(RollbackRestartScheduler::stopsUnit);
+    }
+
+    private static StepState withNothingToUndo(StepState step) {
+        var statuses = new TreeMap<>(step.statuses());
+        statuses.replaceAll((_, own) -> Collections.nCopies(own.size(), ActionStatus.NOT_STARTED));
+        return new StepState(
+                step.name(), step.type(), step.roles(), step.actions(), statuses, step.undoing(), Map.of());
+    }
+
+    /** Returns the steps that a rollback covers, with the copies of restarts selected that they store for later steps. */
+    private static NavigableMap<Integer, StepState> listStepsToUndo(RunState state) {
         var recorded = state.undoableSteps();
         var steps = new TreeMap<>(recorded);
         var seen = new HashSet<Restart>();
         recorded.forEach((number, step) -> step.actions()
                 .forEach((host, actions) -> IntStream.range(0, actions.size())
-                        .filter(index -> findRestartStep(actions.get(index)).isPresent())
+                        .filter(index -> findRestartStep(actions.get(index)).isPresent()
+                                && RestartDuty.findPosition(actions.get(index)).isEmpty())
                         .boxed()
                         .collect(Collectors.groupingBy(
                                 index -> findRestartStep(actions.get(index)).orElseThrow()))
@@ -48,6 +128,7 @@ final class DeferredRestartSelector {
                             // repaired.
                             boolean isNeeded = isSelected
                                     && restart != null
+                                    && !restart.isCleanup()
                                     && hasChangedHost(restart, host)
                                     && step.status(host, indexes.getFirst()) != ActionStatus.UNDONE;
                             var status = isNeeded ? ActionStatus.DONE : ActionStatus.NOT_STARTED;
@@ -72,7 +153,7 @@ final class DeferredRestartSelector {
                 .mapToObj(index -> findRestartStep(actions.get(index)))
                 .flatMap(Optional::stream)
                 .anyMatch(restart ->
-                        hasFailed(Objects.requireNonNull(state.undoableSteps().get(restart)), host));
+                        hasFailed(Objects.requireNonNull(state.steps().get(restart)), host));
     }
 
     private static Optional<Integer> findRestartStep(Action action) {

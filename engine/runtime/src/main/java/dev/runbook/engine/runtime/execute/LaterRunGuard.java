@@ -173,7 +173,7 @@ public record LaterRunGuard(NodeSet fleet, String run, RunState state) {
         return listPaths(
                 stored.get().planned().plan(),
                 host,
-                (step, index) -> NodeJournalReconciler.isInEffect(step.actionsOn(host), index, step.index(), journal));
+                (step, index) -> NodeJournalReconciler.isInEffect(step, host, index, journal));
     }
 
     private static List<String> listPaths(RunPlan plan, String host, BiPredicate<RunPlan.Step, Integer> isIncluded) {

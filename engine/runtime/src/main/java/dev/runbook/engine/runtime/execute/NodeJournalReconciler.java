@@ -4,6 +4,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.journal.RestartDuty;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunEvent.StopCause;
 import dev.runbook.engine.runtime.journal.RunPlan;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -35,12 +37,12 @@ final class NodeJournalReconciler {
     Optional<StopCause> findRebootedHost(RunState state) {
         return journals.entrySet().stream()
                 .filter(each -> each.getValue().rebooted())
-                .flatMap(each -> DeferredRestartSelector.listStepsToUndo(state).descendingMap().entrySet().stream()
-                        .filter(step -> StepRollbackActions.of(step.getValue(), each.getKey())
+                .flatMap(each -> DeferredRestartSelector.listUndos(state).stream()
+                        .filter(undo -> StepRollbackActions.of(undo.step(), each.getKey())
                                 .hasAnythingToUndo())
-                        .map(step -> (StopCause) new StopCause.HostLost(
-                                step.getKey(),
-                                step.getValue().name(),
+                        .map(undo -> (StopCause) new StopCause.HostLost(
+                                undo.number(),
+                                undo.step().name(),
                                 each.getKey(),
                                 "the host has rebooted, and the run's in-memory state was lost")))
                 .findFirst();
@@ -145,9 +147,9 @@ final class NodeJournalReconciler {
         var actions = step.actionsOn(host);
         return switch (step.status(host, index)) {
             case ALREADY_DONE, NOT_STARTED, UNDONE -> Optional.empty();
-            case DONE, FAILED -> detectCompletedUndo(actions, index, number, journal);
+            case DONE, FAILED -> detectCompletedUndo(actions, index, number, step.roles(), journal);
             case IN_DOUBT ->
-                detectCompletedUndo(actions, index, number, journal)
+                detectCompletedUndo(actions, index, number, step.roles(), journal)
                         .or(() -> actions.get(index).changesHostState()
                                         && actions.get(index).direction().appliesToNormalRun()
                                 ? findExecutionStatus(
@@ -175,7 +177,7 @@ final class NodeJournalReconciler {
                                 ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index))
                         .filter(status -> status == ActionStatus.NOT_STARTED || status == ActionStatus.ALREADY_DONE)
                         .isEmpty())
-                .anyMatch(index -> detectCompletedUndo(actions, index, step.index(), journal)
+                .anyMatch(index -> detectCompletedUndo(actions, index, step.index(), step.roles(), journal)
                         .isEmpty());
     }
 
@@ -192,10 +194,12 @@ final class NodeJournalReconciler {
     }
 
     /** Returns whether a host's journal shows that an action has changed the host and has not been undone. */
-    static boolean isInEffect(List<Action> actions, int index, int step, NodeJournal journal) {
-        long number = ActionSequenceNumbers.computeActionSequenceNumber(step, actions, index);
+    static boolean isInEffect(RunPlan.Step step, String host, int index, NodeJournal journal) {
+        var actions = step.actionsOn(host);
+        long number = ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index);
         return findExecutionStatus(journal, number).equals(Optional.of(ActionStatus.DONE))
-                && detectCompletedUndo(actions, index, step, journal).isEmpty();
+                && detectCompletedUndo(actions, index, step.index(), step.roles(), journal)
+                        .isEmpty();
     }
 
     /** Returns whether a file may have been partially uploaded. A host only records completed uploads. */
@@ -208,14 +212,21 @@ final class NodeJournalReconciler {
      * the start of one undo action implies that all earlier ones have completed, unless they were postponed.
      */
     private static Optional<ActionStatus> detectCompletedUndo(
-            List<Action> actions, int index, int step, NodeJournal journal) {
+            List<Action> actions, int index, int step, Set<StepExecutionRole> roles, NodeJournal journal) {
         var undos = StepRollbackActions.listAllPossibleUndoActions(actions);
-        boolean isInOrder = !journal.hasEntryWithText(UndoPostponement.JOURNAL_NOTE)
-                || !UndoPostponement.STARTS_AND_WAITS.postpones(undos, index);
+        // A cleanup step runs after the undo of earlier steps.
+        boolean isInOrder = !roles.contains(RunPlan.CLEANUP)
+                && (!journal.hasEntryWithText(UndoPostponement.JOURNAL_NOTE)
+                        || !UndoPostponement.STARTS_AND_WAITS.postpones(undos, index));
         var last = undos.stream()
                 .filter(item -> item.index() == index)
-                .map(item -> ActionSequenceNumbers.computeUndoSequenceNumber(step, item.number()))
+                .map(item -> ActionSequenceNumbers.computeUndoSequenceNumber(step, item))
                 .reduce((_, next) -> next);
+        var position = RestartDuty.findPosition(actions.get(index));
+        if (position.isPresent()) {
+            return last.filter(number -> hasCompletedDuty(journal, number, position.get()))
+                    .map(_ -> ActionStatus.UNDONE);
+        }
         return last.filter(number -> (isInOrder && hasRollbackMovedPastAction(journal, step, number))
                         || hasCompleted(journal, number))
                 .map(_ -> ActionStatus.UNDONE);
@@ -224,10 +235,26 @@ final class NodeJournalReconciler {
     private static boolean hasRollbackMovedPastAction(NodeJournal journal, int step, long number) {
         return journal.records().stream()
                 .filter(record -> record.kind() != NodeJournalEntry.EntryType.NOTE
-                        && ActionSequenceNumbers.isUndo(record.number()))
+                        && ActionSequenceNumbers.isUndoInOrder(record.number()))
                 .map(record -> ActionSequenceNumbers.toBaseSequenceNumber(record.number()))
                 .anyMatch(startedNumber -> ActionSequenceNumbers.toUndoStepIndex(startedNumber) < step
                         || (ActionSequenceNumbers.toUndoStepIndex(startedNumber) == step && startedNumber > number));
+    }
+
+    /** A duty runs in each pass of a rollback, so only a start after the undo of its position counts. */
+    private static boolean hasCompletedDuty(NodeJournal journal, long number, int position) {
+        boolean hasReachedPosition = false;
+        for (var record : journal.records()) {
+            if (record.kind() != NodeJournalEntry.EntryType.STARTED) {
+                continue;
+            }
+            if (ActionSequenceNumbers.isUndoInOrder(record.number())) {
+                hasReachedPosition |= ActionSequenceNumbers.toUndoStepIndex(record.number()) <= position;
+            } else if (hasReachedPosition && ActionSequenceNumbers.toBaseSequenceNumber(record.number()) == number) {
+                return hasCompleted(journal, number);
+            }
+        }
+        return false;
     }
 
     private static boolean hasCompleted(NodeJournal journal, long number) {

@@ -27,10 +27,9 @@ public final class PendingRollbackHostFinder {
 
     private static Set<String> findHosts(RunState state, Predicate<StepRollbackActions> isPending) {
         var hosts = new TreeSet<String>();
-        DeferredRestartSelector.listStepsToUndo(state.withoutFloor())
-                .values()
-                .forEach(step -> step.actions().keySet().stream()
-                        .filter(host -> isPending.test(StepRollbackActions.of(step, host)))
+        DeferredRestartSelector.listUndos(state.withoutFloor())
+                .forEach(undo -> undo.hosts().stream()
+                        .filter(host -> isPending.test(StepRollbackActions.of(undo.step(), host)))
                         .forEach(hosts::add));
         // In a retry, every host records the start of each step, so no host can be ahead of the others.
         if (state.attempt() == 1) {

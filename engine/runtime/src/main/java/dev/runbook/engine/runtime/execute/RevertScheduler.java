@@ -2,6 +2,7 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
@@ -18,7 +19,9 @@ import dev.runbook.api.action.UnitImpact;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.runtime.execute.DeferredRestartSelector.StepUndo;
 import dev.runbook.engine.runtime.execute.StepRollbackActions.UndoAction;
+import dev.runbook.engine.runtime.journal.RestartDuty;
 import dev.runbook.engine.runtime.journal.RevertPathAction;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepState;
@@ -74,7 +77,8 @@ public final class RevertScheduler {
         // A restart that was rolled back still counts, because the service has read the files of the steps that stayed.
         var steps = new TreeMap<>(state.steps());
         steps.values().removeIf(step -> step.roles().contains(StepExecutionRole.CHECKPOINT));
-        DeferredRestartSelector.listStepsToUndo(new RunState(
+        steps.replaceAll(RevertScheduler::reopenDuties);
+        DeferredRestartSelector.listUndos(new RunState(
                         state.phase(),
                         steps,
                         Set.of(),
@@ -83,7 +87,9 @@ public final class RevertScheduler {
                         1,
                         Optional.empty(),
                         Optional.empty()))
-                .headMap(lastKept, true)
+                .reversed()
+                .stream()
+                .filter(undo -> undo.position() <= lastKept)
                 .forEach(this::addStep);
         repeatRestartsAcrossCheckpoints();
     }
@@ -111,8 +117,18 @@ public final class RevertScheduler {
         return remainingChanges;
     }
 
-    private void addStep(int number, StepState recorded) {
+    /** A rollback that has stopped early has performed the duties with the files that it kept. */
+    private static StepState reopenDuties(int number, StepState recorded) {
         var step = recorded;
+        for (var duty : RestartDuty.listIn(number, recorded)) {
+            step = duty.withStatus(step, RunState.ActionStatus.DONE);
+        }
+        return step;
+    }
+
+    private void addStep(StepUndo selected) {
+        int number = selected.number();
+        var step = selected.step();
         var actions = step.actionsOn(host);
         for (int index = 0; index < actions.size(); index++) {
             var action = actions.get(index);
@@ -128,7 +144,7 @@ public final class RevertScheduler {
             var position = actions.get(undo.index())
                     .streamEffects(Effect.RepeatsRestart.class)
                     .findFirst()
-                    .map(restart -> positionRestart(number, restart.step()))
+                    .map(restart -> positionRestart(selected.position(), restart.step()))
                     .orElse(new Position(number, 0, number));
             parts.computeIfAbsent(position, _ -> new Part(number, new ArrayList<>(), false))
                     .undos()
@@ -267,6 +283,9 @@ public final class RevertScheduler {
             return List.of();
         }
         runningUnits.put(unit, wanted != DesiredState.STOPPED);
+        if (wanted != DesiredState.STOPPED && part.undos().getLast().isDuty() && mayRemoveUnitBefore(position)) {
+            return List.of(activateIfStillPresent(restore, isRunning ? wanted : DesiredState.STARTED));
+        }
         var impact = wanted == original.state()
                 ? original.impact()
                 : new UnitImpact(List.of(), List.of(), original.impact().mustKeepRunning());
@@ -307,6 +326,32 @@ public final class RevertScheduler {
             }
         }
         return own;
+    }
+
+    /** A duty has no record of the unit from before a package or a command of an earlier stage, which may have installed the unit. */
+    private boolean mayRemoveUnitBefore(Position position) {
+        return parts.headMap(position).values().stream()
+                .flatMap(part -> part.undos().stream())
+                .anyMatch(undo -> undo.action() instanceof PluginAction || undo.action() instanceof RunCommandAction);
+    }
+
+    private static Action activateIfStillPresent(SystemdUnitAction.RestoreUnitState restore, DesiredState wanted) {
+        var verb = switch (wanted) {
+            case STARTED -> "start";
+            case STOPPED -> "stop";
+            case RESTARTED -> "try-restart";
+            case RELOADED -> "try-reload-or-restart";
+        };
+        var script =
+                "[ \"$(systemctl show --property=LoadState -- \"$1\")\" != LoadState=loaded ] || systemctl \"$0\" -- \"$1\"";
+        var undo = List.of("sh", "-c", script, wanted == DesiredState.STARTED ? "stop" : verb, restore.unit());
+        return new RunCommandAction(
+                List.of("sh", "-c", script, verb, restore.unit()),
+                Optional.of("/"),
+                restore.timeout(),
+                new RunCommandAction.CommandSideEffect.ReversibleSideEffect(undo),
+                Optional.of("run `systemctl " + verb + " " + restore.unit() + "` if the unit is still installed"),
+                Optional.of(CommandOptions.of(Map.of(), List.of(0))));
     }
 
     private List<String> readUnitRecord(Node node, Part part, String unit) throws NodeUnreachableException {

@@ -22,9 +22,8 @@ record RollbackPrecheck(NodeSet fleet) {
 
     /** Returns why a rollback is permanently impossible, or empty if no reachable host reports such a reason. */
     Optional<String> findRollbackBlocker(RunState state) {
-        return DeferredRestartSelector.listStepsToUndo(state).descendingMap().values().stream()
-                .flatMap(step ->
-                        step.actions().keySet().stream().flatMap(host -> findRollbackBlocker(step, host).stream()))
+        return DeferredRestartSelector.listUndos(state).stream()
+                .flatMap(undo -> undo.hosts().stream().flatMap(host -> findRollbackBlocker(undo.step(), host).stream()))
                 .findFirst();
     }
 

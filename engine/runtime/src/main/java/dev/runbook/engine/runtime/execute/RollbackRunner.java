@@ -6,6 +6,8 @@ import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.engine.runtime.execute.DeferredRestartSelector.StepUndo;
+import dev.runbook.engine.runtime.journal.RestartDuty;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.RunState.ActionStatus;
@@ -17,7 +19,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -172,39 +173,40 @@ final class RollbackRunner {
                 && RollbackQuorumGuard.isOnlyMinorityReachable(state.plan().get(), lost);
     }
 
-    private record StepUndo(int number, StepState step, List<String> hosts) {}
-
     /**
      * Returns the steps in reverse order. A host whose restart failed is repaired before the deferred restarts of the
      * other members of its cluster, even if its files come from an earlier step. Until then, those members could not
      * stop safely, or could not start without a quorum.
      */
     private static List<StepUndo> listUndoOrder(RunState state) {
-        var steps = DeferredRestartSelector.listStepsToUndo(state).descendingMap();
-        var repairSteps = new HashMap<String, Integer>();
-        steps.forEach((number, step) -> step.actions().keySet().stream()
-                .filter(host -> DeferredRestartSelector.repairsFailedRestart(state, step, host)
-                        && hasGuardedDeferredRestart(step, host))
-                .forEach(host -> repairSteps.put(host, number)));
-        int lastRepair = repairSteps.values().stream().min(Integer::compare).orElse(Integer.MAX_VALUE);
+        var undos = DeferredRestartSelector.listUndos(state);
+        var repaired = new HashSet<String>();
+        int afterRepairs = 0;
+        for (int index = 0; index < undos.size(); index++) {
+            var undo = undos.get(index);
+            for (var host : undo.hosts()) {
+                if (DeferredRestartSelector.repairsFailedRestart(state, undo.step(), host)
+                        && hasGuardedDeferredRestart(undo.step(), host)) {
+                    repaired.add(host);
+                    afterRepairs = index + 1;
+                }
+            }
+        }
         var order = new ArrayList<StepUndo>();
         var postponed = new ArrayList<StepUndo>();
         var waiting = new HashSet<String>();
-        steps.forEach((number, step) -> {
-            var hosts = new TreeSet<>(step.actions().keySet());
-            if (number >= lastRepair) {
-                hosts.stream()
-                        .filter(host -> !repairSteps.containsKey(host) && hasGuardedDeferredRestart(step, host))
-                        .forEach(waiting::add);
-                postponed.add(new StepUndo(
-                        number, step, hosts.stream().filter(waiting::contains).toList()));
-                hosts.removeAll(waiting);
-            }
-            order.add(new StepUndo(number, step, List.copyOf(hosts)));
-            if (number == lastRepair) {
-                postponed.stream().filter(undo -> !undo.hosts().isEmpty()).forEach(order::add);
-            }
-        });
+        for (var undo : undos.subList(0, afterRepairs)) {
+            undo.hosts().stream()
+                    .filter(host -> !repaired.contains(host) && hasGuardedDeferredRestart(undo.step(), host))
+                    .forEach(waiting::add);
+            postponed.add(undo.withHosts(
+                    undo.hosts().stream().filter(waiting::contains).toList()));
+            order.add(undo.withHosts(undo.hosts().stream()
+                    .filter(host -> !waiting.contains(host))
+                    .toList()));
+        }
+        postponed.stream().filter(undo -> !undo.hosts().isEmpty()).forEach(order::add);
+        order.addAll(undos.subList(afterRepairs, undos.size()));
         return order;
     }
 
@@ -382,6 +384,10 @@ final class RollbackRunner {
         try {
             int completed = new InterruptedBatchReconciler(fleet.node(host).awaitPendingActions(batch), epoch)
                     .countCompleted(batch.numbers());
+            if (inDoubt.stream().anyMatch(StepRollbackActions.UndoAction::isDuty)) {
+                // The host's record may be that of an earlier pass.
+                return 0;
+            }
             for (var item : inDoubt.subList(0, completed)) {
                 log.write(new RunEvent.UndoEnded(
                         clock.instant(), step, host, item.index(), new ActionResult.SuccessResult(Duration.ZERO)));
@@ -403,7 +409,7 @@ final class RollbackRunner {
                 run,
                 epoch,
                 undos.stream()
-                        .map(each -> ActionSequenceNumbers.computeUndoSequenceNumber(step, each.number()))
+                        .map(each -> ActionSequenceNumbers.computeUndoSequenceNumber(step, each))
                         .map(number -> ActionSequenceNumbers.computeRerunSequenceNumber(
                                 number, log.state().attempt()))
                         .toList(),
@@ -438,10 +444,17 @@ final class RollbackRunner {
             int number, StepState step, String host, StepRollbackActions.UndoAction undo, ActionResult result) {
         var state = log.state();
         if (!(result instanceof ActionResult.FailedResult(var failure, var took, var _))
-                || state.findStoppingCommand().isEmpty()
                 || !undo.activatesService()
                 || isStopRequested()) {
             return result;
+        }
+        var position = RestartDuty.findPosition(step.actionsOn(host).get(undo.index()));
+        if (position.isPresent() && RestartDuty.isRepeatedByLaterPass(state, position.get())) {
+            // The cause may be a file that only the later pass restores.
+            return new ActionResult.SuccessResult(
+                    took,
+                    Optional.of("the rollback repeats step " + (number + 1)
+                            + " after `always`, because this attempt failed: " + failure.summary()));
         }
         int restart = step.actionsOn(host)
                 .get(undo.index())
@@ -449,7 +462,7 @@ final class RollbackRunner {
                 .map(Effect.RepeatsRestart::step)
                 .findFirst()
                 .orElse(number);
-        return state.finished().contains(restart)
+        return state.findStoppingCommand().isEmpty() || state.finished().contains(restart)
                 ? result
                 : new ActionResult.SuccessResult(
                         took,

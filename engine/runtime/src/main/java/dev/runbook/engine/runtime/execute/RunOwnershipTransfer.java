@@ -203,8 +203,7 @@ public final class RunOwnershipTransfer {
                         .anyMatch(step -> IntStream.range(
                                         0, step.actionsOn(host).size())
                                 .filter(index -> step.actionsOn(host).get(index).hasEffectToUndo())
-                                .anyMatch(index -> NodeJournalReconciler.isInEffect(
-                                        step.actionsOn(host), index, step.index(), current)));
+                                .anyMatch(index -> NodeJournalReconciler.isInEffect(step, host, index, current)));
     }
 
     /** Returns whether a host's journal shows that a rollback began there. */

@@ -9,6 +9,7 @@ import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.engine.runtime.journal.RestartDuty;
 import dev.runbook.engine.runtime.journal.RevertPathAction;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
@@ -37,8 +38,9 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
      * @param index the index of the action that it undoes
      * @param number the sequence number, which is stable across retries because a host uses it to identify the command
      * @param isDeferredRestart whether the action is part of a restart that follows the undo of a file change
+     * @param isDuty whether that restart is a {@link RestartDuty}
      */
-    record UndoAction(int index, int number, Action action, boolean isDeferredRestart) {
+    record UndoAction(int index, int number, Action action, boolean isDeferredRestart, boolean isDuty) {
         /** Returns whether the action restarts or reloads a service with its current files, or waits for such a restart. */
         boolean activatesService() {
             return !isPrecondition() && (isDeferredRestart || action instanceof SystemdUnitAction.RestoreUnitState);
@@ -185,7 +187,11 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
             if (actions.get(index).rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var by)) {
                 for (var undo : by) {
                     undos.add(new UndoAction(
-                            index, undos.size(), undo, actions.get(index).hasEffect(Effect.RepeatsRestart.class)));
+                            index,
+                            undos.size(),
+                            undo,
+                            actions.get(index).hasEffect(Effect.RepeatsRestart.class),
+                            RestartDuty.findPosition(actions.get(index)).isPresent()));
                 }
             }
         }

@@ -129,7 +129,7 @@ public record RunState(
             case RunEvent.RollbackBegan rollback ->
                 new RunState(
                         RunPhase.BACKWARD,
-                        steps,
+                        RestartDuty.reopenForPass(this, rollback.pass()).steps(),
                         finished,
                         plan,
                         Optional.of(rollback.cause()),

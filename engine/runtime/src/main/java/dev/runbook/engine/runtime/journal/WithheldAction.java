@@ -68,8 +68,8 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
 
     /** Returns an action without the content of the given action. */
     static Action of(Action action) {
-        if (action instanceof DeferredRestartAction(var restartStep, var undo)) {
-            return new DeferredRestartAction(restartStep, of(undo));
+        if (action instanceof DeferredRestartAction(var restartStep, var undo, var position)) {
+            return new DeferredRestartAction(restartStep, of(undo), position);
         }
         var strategy = action.rollbackStrategy();
         Predicate<Trait> applies = trait -> switch (trait) {

@@ -73,6 +73,7 @@ public final class Planner {
     private final ContentConcealer concealer;
     private final StageContext stage;
     private final List<StageLayout.Placement> placements = new ArrayList<>();
+    private final Set<StepAddition> additions = new HashSet<>();
 
     /** The outputs of the current step, by executing host. */
     private final Map<String, Map<String, Object>> currentOutputs = new HashMap<>();
@@ -142,7 +143,7 @@ public final class Planner {
 
     /** Returns the layout of the stage that {@link #planStage} has planned. */
     public StageLayout layout() {
-        return new StageLayout(placements, concealer.privateFiles());
+        return new StageLayout(placements, concealer.privateFiles(), additions);
     }
 
     /** Returns the forecast within the result of {@link #planStage}, for the first stage of a run. */
@@ -227,9 +228,12 @@ public final class Planner {
         if (firstStep == 0) {
             warnAboutTasksWithoutUndo(tasksWithoutUndo);
         }
-        var scheduled = new RollbackRestartScheduler(steps, facts, run, this::reportProblem)
-                .deferRollbackRestarts()
-                .subList(firstStep, steps.size());
+        var restarts = new RollbackRestartScheduler(
+                steps, firstStep, stage.earlier().additions(), facts, run, this::reportProblem);
+        if (!stage.boundaries().isEmpty() || firstStep > 0) {
+            additions.addAll(restarts.findAdditions());
+        }
+        var scheduled = restarts.deferRollbackRestarts();
         var plan = new Plan(run, loaded.runbook().name(), scheduled, facts, problems);
         for (var rule : rules) {
             plan = rule.completePlan(plan);

@@ -1,6 +1,9 @@
 package dev.runbook.engine.runtime.plan;
 
 import static dev.runbook.api.action.ActionExecutionPhase.FORWARD;
+import static dev.runbook.engine.runtime.plan.StepAddition.Kind.DIRECTORY;
+import static dev.runbook.engine.runtime.plan.StepAddition.Kind.FILE;
+import static dev.runbook.engine.runtime.plan.StepAddition.Kind.RUNNING_UNIT;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
@@ -28,6 +31,7 @@ import dev.runbook.api.step.StepExecutionRole;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +49,8 @@ import java.util.stream.Stream;
  * would restart the service while the new files are still in place. The first step that changed the host therefore gets
  * a copy of the restart and its health checks, as a sequence of {@link DeferredRestartAction}. A restart is a step
  * whose effects restart a unit, a {@code service} step, or a command whose undo reloads a service.
+ *
+ * <p>The steps of earlier stages cannot be edited. If the first change is among them, the restart step keeps the copy, as a duty that names that change.
  *
  * <p>A managed service is one that a plugin has facts about, or starts and stops with its own steps. The plugin's health
  * checks depend on when such a service runs, so a rollback keeps its starts and stops in order.
@@ -64,11 +70,37 @@ public final class RollbackRestartScheduler {
     private final RunIdentity run;
     private final Consumer<Problem> warnings;
 
-    /** The predicted state of each host before each step, and after the last step. */
+    private final int firstStep;
+    private final Set<StepAddition> earlierAdditions;
+
+    /** The actions that follow the undo of earlier stages, by host, in the order in which they were scheduled. */
+    private final Map<String, List<DeferredRestartAction>> duties = new HashMap<>();
+
+    /** The predicted state of each host before each step of the stage, and after the last step. */
     private final Map<String, List<PredictedHostState>> states = new HashMap<>();
 
+    /** Creates a scheduler for the first or only stage of a run. */
     public RollbackRestartScheduler(
             List<PlannedStep> planned, Facts facts, RunIdentity run, Consumer<Problem> warnings) {
+        this(planned, 0, Set.of(), facts, run, warnings);
+    }
+
+    /**
+     * Creates a scheduler for the stage that begins at {@code firstStep}.
+     *
+     * @param planned all steps of the run so far
+     * @param earlierAdditions the results of {@link #findAdditions} for the earlier stages
+     * @param facts the facts before the stage
+     */
+    RollbackRestartScheduler(
+            List<PlannedStep> planned,
+            int firstStep,
+            Set<StepAddition> earlierAdditions,
+            Facts facts,
+            RunIdentity run,
+            Consumer<Problem> warnings) {
+        this.firstStep = firstStep;
+        this.earlierAdditions = earlierAdditions;
         this.planned = planned;
         this.scheduled = new ArrayList<>(planned);
         this.facts = facts;
@@ -85,13 +117,16 @@ public final class RollbackRestartScheduler {
 
     /** Returns whether the action activates a unit only because the undo command of an earlier step may need the unit. */
     public static boolean isIntermediateRestart(Action action) {
-        return action instanceof DeferredRestartAction(var _, RestoreUnitState restore)
+        return action instanceof DeferredRestartAction(var _, RestoreUnitState restore, var _)
                 && !restore.activation().required();
     }
 
-    /** Returns the steps with the deferred restarts added. */
+    /** Returns the steps of the stage with the deferred restarts added. */
     public List<PlannedStep> deferRollbackRestarts() {
-        var undoable = planned.stream().takeWhile(each -> !each.commits()).toList();
+        var undoable = planned.stream()
+                .takeWhile(each -> !each.commits())
+                .skip(firstStep)
+                .toList();
         // A rollback repeats restarts in the order of the runbook, and then starts stopped units in reverse order.
         for (var step : undoable) {
             step.hosts().keySet().stream()
@@ -102,7 +137,50 @@ public final class RollbackRestartScheduler {
             step.hosts().keySet().stream().filter(host -> stopsUnit(step, host)).forEach(host -> schedule(step, host));
         }
         undoable.forEach(step -> step.hosts().keySet().forEach(host -> scheduleUnitFileReload(step, host)));
-        return scheduled;
+        duties.forEach((host, actions) -> actions.forEach(
+                duty -> editActions(planned.get(duty.restartStep()), host, own -> prepend(List.of(duty), own))));
+        return scheduled.subList(firstStep, scheduled.size());
+    }
+
+    /** Returns what the steps of the stage add to their hosts. */
+    Set<StepAddition> findAdditions() {
+        var additions = new HashSet<StepAddition>();
+        for (var step : planned.subList(firstStep, planned.size())) {
+            for (var host : step.hosts().keySet()) {
+                for (var path : streamChangedPaths(step, host).toList()) {
+                    additions.add(new StepAddition(step.index(), host, FILE, path));
+                    additions.add(new StepAddition(step.index(), host, DIRECTORY, path));
+                }
+                findUnitChange(step, host)
+                        .ifPresent(change ->
+                                additions.add(new StepAddition(step.index(), host, RUNNING_UNIT, change.unit())));
+            }
+        }
+        additions.removeIf(each -> !adds(planned.get(each.step()), each.host(), each.kind(), each.name()));
+        return additions;
+    }
+
+    private boolean adds(PlannedStep step, String host, StepAddition.Kind kind, String name) {
+        if (isInEarlierStage(step)) {
+            return earlierAdditions.contains(new StepAddition(step.index(), host, kind, name));
+        }
+        if (kind == RUNNING_UNIT) {
+            return !stopsUnit(step, host) && !isKnownToRun(step, host, name);
+        }
+        var after = getStateBefore(step.index() + 1, host);
+        boolean isDirectory = after.findPathState(name).orElse(null) instanceof PathState.Directory;
+        return !getStateBefore(step.index(), host).exists(name)
+                && after.exists(name)
+                && isDirectory == (kind == DIRECTORY);
+    }
+
+    private boolean isInEarlierStage(PlannedStep step) {
+        return step.index() < firstStep;
+    }
+
+    private void addDuty(PlannedStep restart, PlannedStep change, String host, Action undo) {
+        duties.computeIfAbsent(host, _ -> new ArrayList<>())
+                .add(new DeferredRestartAction(restart.index(), undo, Optional.of(change.index())));
     }
 
     /** If a step makes systemd read the unit files, makes a rollback reload them after each one that it restores. */
@@ -114,7 +192,12 @@ public final class RollbackRestartScheduler {
         }
         var reload = new ReloadUnits(ActionExecutionPhase.BACKWARD);
         for (var earlier : listUndoneSteps(step)) {
-            if (streamChangedPaths(earlier, host).anyMatch(path -> path.contains("/systemd/"))) {
+            if (streamChangedPaths(earlier, host).noneMatch(path -> path.contains("/systemd/"))) {
+                continue;
+            }
+            if (isInEarlierStage(earlier)) {
+                addDuty(step, earlier, host, new ReloadUnits(FORWARD));
+            } else {
                 editActions(
                         earlier,
                         host,
@@ -151,6 +234,11 @@ public final class RollbackRestartScheduler {
         boolean isManaged = affectsManagedService(step, host);
         boolean stops = action.state() == DesiredState.STOPPED;
         var changes = listChanges(step, host, earlier -> {
+            if (action.state() == DesiredState.STARTED && isInEarlierStage(earlier)) {
+                // The copy of a start only returns the unit to a recorded state, and an earlier stage has recorded
+                // none.
+                return true;
+            }
             if (!stops) {
                 return isManaged && controlsManagedService(earlier, host);
             }
@@ -208,6 +296,11 @@ public final class RollbackRestartScheduler {
      */
     private List<PlannedStep> listRestartPositions(PlannedStep restart, List<PlannedStep> changes) {
         var positions = new ArrayList<PlannedStep>();
+        if (!changes.isEmpty() && isInEarlierStage(changes.getFirst())) {
+            // One duty is enough, because a rollback that ends earlier performs the duty at its end.
+            positions.add(changes.getFirst());
+            return positions;
+        }
         for (int index = 0; index < changes.size(); index++) {
             var change = changes.get(index);
             var next = index + 1 < changes.size() ? changes.get(index + 1) : restart;
@@ -228,7 +321,7 @@ public final class RollbackRestartScheduler {
     private void deferUnitActivation(PlannedStep step, PlannedStep change, String host, RestoreUnitState restore) {
         // The unit must return to its state before the change, because a command may install or start the unit.
         var record = new RecordUnitState(restore.unit());
-        if (change.index() != step.index()) {
+        if (change.index() != step.index() && !isInEarlierStage(change)) {
             editActions(
                     change, host, actions -> actions.contains(record) ? actions : prepend(List.of(record), actions));
         }
@@ -239,9 +332,7 @@ public final class RollbackRestartScheduler {
     private void scheduleReloadCommand(PlannedStep step, String host, UndoCommand undo) {
         boolean isDeclared = isRestart(step, host);
         Predicate<PlannedStep> startsItsUnit = earlier -> findUnitChange(earlier, host)
-                .filter(change -> change.state() != DesiredState.STOPPED
-                        && undo.namesUnit(change.unit())
-                        && !isKnownToRun(earlier, host, change.unit()))
+                .filter(change -> undo.namesUnit(change.unit()) && adds(earlier, host, RUNNING_UNIT, change.unit()))
                 .isPresent();
         Predicate<PlannedStep> installsItsUnit = earlier -> findNeededPath(earlier, host, undo)
                 .filter(path -> path.contains("/systemd/system/"))
@@ -276,9 +367,8 @@ public final class RollbackRestartScheduler {
     /** Returns a path that the step creates, and that the undo command needs. */
     private Optional<String> findNeededPath(PlannedStep step, String host, UndoCommand undo) {
         return streamChangedPaths(step, host)
-                .filter(path -> !getStateBefore(step.index(), host).exists(path)
-                        && getStateBefore(step.index() + 1, host).exists(path)
-                        && undo.refersTo(path))
+                .filter(path ->
+                        (adds(step, host, FILE, path) || adds(step, host, DIRECTORY, path)) && undo.refersTo(path))
                 .findFirst();
     }
 
@@ -310,15 +400,19 @@ public final class RollbackRestartScheduler {
     private void deferRestart(
             PlannedStep restart, PlannedStep change, String host, Function<Action, Stream<Action>> repeat) {
         var actions = restart.actionsOn(host);
-        // A rollback executes the actions of a step in reverse order.
-        var deferred = buildRestart(actions, changesUnitFiles(change, restart, host), repeat).reversed().stream()
-                .<Action>map(undo -> new DeferredRestartAction(restart.index(), undo))
-                .toList();
-
+        var undos = buildRestart(actions, changesUnitFiles(change, restart, host), repeat);
         if (hasOnlyRestartChanges(actions)) {
             editActions(restart, host, RollbackRestartScheduler::excludeFromRollback);
         }
-        editActions(change, host, existing -> prepend(deferred, existing));
+        // A rollback executes the actions of a step in reverse order.
+        for (var undo : undos) {
+            if (isInEarlierStage(change)) {
+                addDuty(restart, change, host, undo);
+            } else {
+                editActions(
+                        change, host, own -> prepend(List.of(new DeferredRestartAction(restart.index(), undo)), own));
+            }
+        }
     }
 
     private void editActions(PlannedStep step, String host, UnaryOperator<List<Action>> edit) {
@@ -362,9 +456,13 @@ public final class RollbackRestartScheduler {
     }
 
     private static boolean stopsUnit(PlannedStep step, String host) {
-        return findUnitChange(step, host)
-                .filter(change -> change.state() == DesiredState.STOPPED)
-                .isPresent();
+        return stopsUnit(step.actionsOn(host));
+    }
+
+    /** Returns whether the actions are those of a {@code service} step that stops its unit. */
+    public static boolean stopsUnit(List<Action> actions) {
+        return actions.stream()
+                .anyMatch(action -> action instanceof SetUnitState change && change.state() == DesiredState.STOPPED);
     }
 
     /** Returns the undo of a command that the runbook's author wrote, or empty for any other action. */
@@ -451,7 +549,7 @@ public final class RollbackRestartScheduler {
 
     /** Returns whether the step makes a reversible change to files that the plan cannot list, as a package does. */
     private boolean hasUntrackedPluginChange(PlannedStep step, String host) {
-        var state = getStateBefore(step.index(), host);
+        var state = getStateBefore(Math.max(step.index(), firstStep), host);
         var tracked = new PredictedHostState(state.paths(), state.units(), false, state.files());
         return step.actionsOn(host).stream()
                 .anyMatch(action -> action instanceof PluginAction
@@ -475,12 +573,7 @@ public final class RollbackRestartScheduler {
 
     /** Returns the changed paths without new directories, which are empty and so mean nothing to a service. */
     private Stream<String> streamChangedFiles(PlannedStep step, String host) {
-        return streamChangedPaths(step, host)
-                .filter(path -> getStateBefore(step.index(), host).exists(path)
-                        || !(getStateBefore(step.index() + 1, host)
-                                        .findPathState(path)
-                                        .orElse(null)
-                                instanceof PathState.Directory));
+        return streamChangedPaths(step, host).filter(path -> !adds(step, host, DIRECTORY, path));
     }
 
     /** Returns the paths outside the run's own directories that the step changes, and that a rollback restores. */
@@ -492,13 +585,13 @@ public final class RollbackRestartScheduler {
     }
 
     private PredictedHostState getStateBefore(int step, String host) {
-        return states.computeIfAbsent(host, this::predictStates).get(step);
+        return states.computeIfAbsent(host, this::predictStates).get(step - firstStep);
     }
 
     private List<PredictedHostState> predictStates(String host) {
         var state = facts.createInitialState(host);
         var predicted = new ArrayList<>(List.of(state));
-        for (var step : planned) {
+        for (var step : planned.subList(firstStep, planned.size())) {
             for (var action : step.actionsOn(host)) {
                 state = action.predictState(state);
             }

@@ -36,7 +36,7 @@ record CommandHistory(Map<String, List<SimulatedNode.ExecutedCommandOrReboot>> b
     private static Stream<SimulatedNode.ExecutedCommandOrReboot> attributeToUndoneSteps(
             SimulatedNode.ExecutedCommandOrReboot execution, Plan plan, String host) {
         var attributed = plan.steps().get(execution.step()).actionsOn(host).stream()
-                .flatMap(action -> action instanceof DeferredRestartAction(var step, var undo)
+                .flatMap(action -> action instanceof DeferredRestartAction(var step, var undo, var _)
                                 && execution.undo()
                                 && undo.equals(execution.action())
                         ? Stream.of(new SimulatedNode.ExecutedCommandOrReboot(step, true, undo))

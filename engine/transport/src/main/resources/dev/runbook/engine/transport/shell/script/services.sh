@@ -404,7 +404,10 @@ rb_deactivate_unit() { # unit seconds
 rb_restore_unit_state() { # unit none|start|restart|reload seconds required|optional
     rb_locate_unit_record "$1"
     # Renaming the record lets a retry of the step record the state anew, and needs no free disk space.
-    [ ! -e "$rb_unit_record" ] || mv -T -- "$rb_unit_record" "$rb_unit_record.undone"
+    if [ -e "$rb_unit_record" ]; then
+        rm -f -- "$rb_unit_record.undone.settled"
+        mv -T -- "$rb_unit_record" "$rb_unit_record.undone"
+    fi
     rb_unit_record=$rb_unit_record.undone
     [ -e "$rb_unit_record" ] || rb_exit_already_done
     if [ "$4" = required ]; then
@@ -418,9 +421,17 @@ rb_apply_unit_record() { # unit none|start|restart|reload seconds required|optio
     read -r rb_recorded_condition <"$rb_unit_record"
     rb_await_systemd
     rb_inspect_unit "$1"
+    if rb_is_duty; then
+        rb_reload_restored_units
+        rb_inspect_unit "$1"
+        rb_is_duty_needed || return 0
+    elif [ "$rb_state" = active ]; then
+        rb_settle_unit_records "$rb_unit_record"
+    fi
     case $rb_recorded_condition/$2 in
         stopped/* | failed/*)
             case $rb_recorded_condition/$rb_state in */inactive | failed/failed) ;; *) rb_deactivate_unit "$1" "$3" ;; esac
+            (set +f && rb_settle_unit_records "$rb_run"/unit-*[0-9]-"$1".undone)
             rb_restore_related_units stopped running stop "$3"
             rb_reload_restored_units
             rb_restart_returned_services "$rb_run/stopped-for-$1" "$3"
@@ -443,13 +454,33 @@ rb_apply_unit_record() { # unit none|start|restart|reload seconds required|optio
             [ "$2" != start ] || rb_restart_returned_services "$rb_run/stopped-with-$1" "$3"
             [ "$2/$rb_state" = start/active ] || rb_activate_unit "$1" "$2" "$3"
             if [ "$4" = required ]; then
-                rm -f -- "$rb_run/stopped-with-$1"
+                rb_is_duty || rm -f -- "$rb_run/stopped-with-$1"
                 # A start or restart also starts the dependencies that were stopped on their own.
                 rb_restore_related_units stopped running 'stop --job-mode=ignore-dependencies' "$3"
             fi
             ;;
     esac
     rb_restore_related_units running stopped start "$3"
+}
+
+# A duty has only the record of its restart step, so it respects what the undo of earlier steps has done to the unit since.
+# The file ".settled" says that a stopped unit is the work of such an undo: the unit was still running when the rollback
+# passed the restart step, or the rollback has since taken back its start.
+rb_is_duty_needed() {
+    case $rb_unit_load_state in not-found | masked) return 1 ;; esac
+    case $rb_recorded_condition/$rb_state in
+        stopped/active | failed/active)
+            rb_recorded_condition=running
+            rb_unit_record=/dev/null
+            ;;
+        stopped/* | failed/*) return 1 ;;
+        */inactive) [ ! -e "$rb_unit_record.settled" ] ;;
+    esac
+}
+
+# A full disk must not stop the rollback. A duty then starts the unit.
+rb_settle_unit_records() { # record...
+    for rb_item; do { true >"$rb_item.settled"; } 2>/dev/null || :; done
 }
 
 # Restarts the services that the run has stopped and that are running again, because a timer, a dependency or an
