@@ -28,6 +28,7 @@ class CrashAtEveryRecordTest {
     /** The kind of test run that is needed to produce a given type of journal record. */
     private enum RunType {
         USUAL,
+        STAGED,
         FREE,
         FAILING,
         FREE_AND_FAILING,
@@ -50,6 +51,7 @@ class CrashAtEveryRecordTest {
     enum RecordType {
         RUN_BEGAN(RunEvent.RunBegan.class, RunType.USUAL),
         RUN_PLANNED(RunEvent.RunPlanned.class, RunType.USUAL),
+        STAGE_PLANNED(RunEvent.StagePlanned.class, RunType.STAGED),
         STEPS_RELEASED(RunEvent.StepsReleased.class, RunType.FREE),
         STEP_INTENDED(RunEvent.StepIntended.class, RunType.USUAL),
         ACTION_ENDED(RunEvent.ActionEnded.class, RunType.USUAL),
@@ -117,6 +119,9 @@ class CrashAtEveryRecordTest {
                 try (var a = NamespacedHost.start(scenarioDirectory, "a");
                         var b = NamespacedHost.start(scenarioDirectory, "b")) {
                     var run = new LocalHostsRun(scenarioDirectory, runbook(kind.run), a, b);
+                    if (kind.run == RunType.STAGED) {
+                        run.withStagesAt(0, 1, 4);
+                    }
                     if (kind.run.fails()) {
                         Files.createFile(a.disk().resolve("fails"));
                     }

@@ -14,7 +14,6 @@ import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunJournal;
 import dev.runbook.engine.runtime.journal.RunState;
-import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.Node;
@@ -55,7 +54,7 @@ public final class LocalHostsRun {
     private static final RunEvent.StopCause STOP_REQUEST = new RunEvent.StopCause.StopRequested("the test");
 
     private final List<NamespacedHost> hosts;
-    private final Plan plan;
+    private FixedStages stages;
     private final Path journal;
     private Optional<RunEvent.RunPlanned> completePlan = Optional.empty();
 
@@ -83,7 +82,13 @@ public final class LocalHostsRun {
         if (!(result instanceof Planner.PlanningResult.SuccessfulPlan(var accepted))) {
             throw new AssertionError("refused: " + result);
         }
-        this.plan = accepted;
+        this.stages = new FixedStages(accepted, List.of(0));
+    }
+
+    /** Divides the plan into stages that begin at the given steps. */
+    LocalHostsRun withStagesAt(Integer... firstSteps) {
+        stages = new FixedStages(stages.plan(), List.of(firstSteps));
+        return this;
     }
 
     /** Returns the facts of hosts about which only the login user is known. */
@@ -118,7 +123,7 @@ public final class LocalHostsRun {
      * Returns empty if the controller was killed.
      */
     public Optional<RunOutcome> applyUntil(Predicate<RunEvent> killAfter) {
-        return newController().run(killAfter, executor -> executor.applyPlan(plan, CALL, List::of));
+        return newController().run(killAfter, executor -> executor.applyStages(stages.getStage(0), CALL, List::of));
     }
 
     public RunOutcome resume() {
@@ -188,7 +193,7 @@ public final class LocalHostsRun {
         }
     }
 
-    private NodeSet connect() {
+    NodeSet connect() {
         var nodes = new LinkedHashMap<String, Node>();
         hosts.forEach(host ->
                 nodes.put(host.name(), host.connect(ShellSettings.defaults().withReconnectTimeout(RECONNECT_TIMEOUT))));
@@ -244,7 +249,7 @@ public final class LocalHostsRun {
         }
 
         RunOutcome apply(RunExecutor.PlanValidityCheck finalCheck) {
-            return run(_ -> false, executor -> executor.applyPlan(plan, CALL, finalCheck))
+            return run(_ -> false, executor -> executor.applyStages(stages.getStage(0), CALL, finalCheck))
                     .orElseThrow();
         }
 
@@ -262,6 +267,7 @@ public final class LocalHostsRun {
                 }
                 var killableJournal = new KillableJournal(journalWrapper.apply(file), killAfter, fleet::disconnect);
                 var executor = createExecutor(fleet, killableJournal, claim, JournalFile.replayEvents(before));
+                executor.setStageSource(stages);
                 try {
                     return Optional.of(operation.apply(executor));
                 } catch (RuntimeException e) {
