@@ -1,5 +1,6 @@
 package dev.runbook.engine.controller;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.RunbookLoadRequest;
@@ -8,9 +9,11 @@ import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.language.lint.Linter;
-import dev.runbook.engine.language.playbooks.Playbooks;
+import dev.runbook.engine.language.playbooks.Interpreter;
+import dev.runbook.engine.language.playbooks.Progress;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +22,8 @@ import java.util.Set;
 /** Checks a runbook or a playbook without contacting a host. */
 public record RunbookValidator(Catalog catalog) {
     /** The problems of a playbook that the real hosts, their variables or their results may resolve. */
-    private static final Set<String> HOST_DEPENDENT_CODES = Set.of(
-            "unknown-variable", "run-time-value", "probes-not-allowed", "assertion-failed", "no-hosts", "unknown-host");
+    private static final Set<String> HOST_DEPENDENT_CODES =
+            Set.of("unknown-variable", "assertion-failed", "no-hosts", "unknown-host");
 
     /** Loads and lints a runbook. The tasks of playbooks and roles are expanded for simulated Debian hosts. */
     public RunbookLoader.ValidationResult validate(RunbookLoadRequest request) {
@@ -33,16 +36,39 @@ public record RunbookValidator(Catalog catalog) {
         problems.addAll(new Linter(catalog).lint(loaded).problems());
         if (loaded.runbook().hasAnsibleContent() && checked.missingInputs().isEmpty()) {
             var secrets = new SecretResolver(loaded.inventory(), Secrets.NONE);
-            try (var reader = new PlaybookHostReader(Optional.empty(), new HostFactGatherer(), secrets, false)) {
-                var run = new RunIdentity("validate", "", Instant.EPOCH, Path.of(""));
-                switch (Playbooks.expand(catalog, request, loaded, reader, run).orElseThrow()) {
-                    case RunbookLoadResult.LoadedRunbook expanded -> loaded = expanded;
-                    case RunbookLoadResult.LoadFailure failed ->
-                        failed.problems()
-                                .forEach(problem -> problems.add(
-                                        HOST_DEPENDENT_CODES.contains(problem.code()) ? problem.asWarning() : problem));
+            var run = new RunIdentity("validate", "", Instant.EPOCH, Path.of(""));
+            var found = new ArrayList<Problem>();
+            try (var reader = new PlaybookHostReader(Optional.empty(), new HostFactGatherer(), secrets, false);
+                    var interpreter = new Interpreter(catalog, request, loaded, reader, run)) {
+                switch (interpreter.start()) {
+                    case Progress.Stage first -> {
+                        var steps = new ArrayList<>(first.runbook().runbook().steps());
+                        found.addAll(first.runbook().warnings());
+                        if (!first.isLast()) {
+                            var forecast = interpreter.forecast(reader);
+                            steps.addAll(forecast.steps());
+                            found.addAll(forecast.problems());
+                        }
+                        loaded = new RunbookLoadResult.LoadedRunbook(
+                                loaded.runbook()
+                                        .withSteps(
+                                                steps, first.runbook().runbook().includedFiles()),
+                                loaded.inventory(),
+                                loaded.inputs(),
+                                loaded.limit(),
+                                loaded.tags(),
+                                loaded.unreachable(),
+                                loaded.warnings());
+                    }
+                    case Progress.Failure failure -> {
+                        found.addAll(failure.problems());
+                        found.addAll(interpreter.forecast(reader).problems());
+                    }
+                    case Progress.EscalationNeeded() -> throw new IllegalStateException("simulated hosts need no sudo");
                 }
             }
+            found.forEach(problem ->
+                    problems.add(HOST_DEPENDENT_CODES.contains(problem.code()) ? problem.asWarning() : problem));
         }
         return new RunbookLoader.ValidationResult(Optional.of(loaded), checked.missingInputs(), List.copyOf(problems));
     }

@@ -36,8 +36,7 @@ final class Filters {
         var name = removeBuiltinPrefix(qualifiedName);
         var filter = find(name).orElseThrow(() -> unsupported("the filter \"" + name + "\""));
         try {
-            return DeferredValues.applyCall(
-                    input, " | " + name, arguments, (value, given) -> apply(name, filter, value, given));
+            return apply(name, filter, input, arguments);
         } catch (JinjaException e) {
             // A failure with a position comes from a variable that the filter has read.
             if (e.kind() == JinjaException.Kind.SECRET && e.position().isEmpty()) {
@@ -53,11 +52,7 @@ final class Filters {
         return input instanceof Secret && !ACCEPTING_UNDEFINED.contains(name)
                 ? SecretValues.hideFailure(
                         "the test \"" + name + "\"", () -> apply(name, test, SecretValues.reveal(input), arguments))
-                : DeferredValues.applyCall(
-                        input,
-                        " is " + Predicates.toWord(name),
-                        arguments,
-                        (value, given) -> apply(name, test, value, given));
+                : apply(name, test, input, arguments);
     }
 
     /** As in Ansible, an operation that meets an undefined value has an undefined result. */

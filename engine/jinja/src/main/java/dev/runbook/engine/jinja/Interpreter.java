@@ -11,7 +11,6 @@ import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.jinja.JinjaValue.Attributes;
 import dev.runbook.engine.jinja.JinjaValue.Callable;
-import dev.runbook.engine.jinja.JinjaValue.Deferred;
 import dev.runbook.engine.jinja.JinjaValue.Tuple;
 import dev.runbook.engine.jinja.JinjaValue.Undefined;
 import java.util.ArrayList;
@@ -50,9 +49,6 @@ final class Interpreter {
     private final Scalar source;
     private final boolean isVariable;
 
-    /** Whether the result may be deferred. The text of a file is needed for the plan. */
-    private final boolean defersOutput;
-
     private final Function<String, Object> variables;
     private final Map<String, Object> copies = new HashMap<>();
     private final Set<Object> literals = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -62,10 +58,10 @@ final class Interpreter {
     /** The innermost construct that is being evaluated, for a failure that the guard reports from another thread. */
     private volatile Optional<Lexer.Token> current = Optional.empty();
 
-    Interpreter(Scalar source, boolean isVariable, boolean defersOutput, Function<String, Object> variables) {
+    Interpreter(Scalar source, boolean isVariable, Function<String, Object> variables) {
         this.source = source;
         this.isVariable = isVariable;
-        this.defersOutput = defersOutput;
+
         this.variables = variables;
     }
 
@@ -92,11 +88,7 @@ final class Interpreter {
                 yield value;
             }
             // Ansible formats the values last, so it prints a list with the items that were appended in between.
-            default ->
-                DeferredValues.apply(
-                        Values.mapItems(output, value -> Values.toOutput(value, false)),
-                        texts -> "(" + String.join(" ~ ", texts) + ")",
-                        SecretValues::concatenate);
+            default -> SecretValues.concatenate(Values.mapItems(output, value -> Values.toOutput(value, false)));
         };
     }
 
@@ -120,9 +112,7 @@ final class Interpreter {
             }
             case Statement.Output(var term) -> {
                 var value = evaluatePrinted(term, frame);
-                if (!defersOutput && value instanceof Deferred) {
-                    value = DeferredValues.assumeAll(value);
-                }
+
                 var printed = Values.toOutput(value, isVariable);
                 if (printed != NONE) {
                     output.size = Values.checkSize(output.size + Values.checkOutputSize(printed));
@@ -204,11 +194,7 @@ final class Interpreter {
                         map.put(Values.asKey(evaluate(entry.getKey(), frame)), evaluate(entry.getValue(), frame)));
                 yield markAsLiteral(map);
             }
-            case Term.Unary(var operator, var operand) ->
-                DeferredValues.apply(
-                        List.of(evaluate(operand, frame)),
-                        texts -> "(" + operator + " " + texts.getFirst() + ")",
-                        values -> Operators.applyUnary(operator, values.getFirst()));
+            case Term.Unary(var operator, var operand) -> Operators.applyUnary(operator, evaluate(operand, frame));
             case Term.Binary binary -> evaluateBinary(binary, frame);
             case Term.Comparison comparison -> evaluateComparison(comparison, frame);
             case Term.Conditional(var condition, var then, var otherwise) ->
@@ -225,22 +211,17 @@ final class Interpreter {
             }
             case Term.Index(var owner, var key) -> Members.getItem(evaluate(owner, frame), evaluate(key, frame));
             case Term.Slice(var owner, var start, var stop, var step) ->
-                DeferredValues.apply(
-                        evaluateAll(List.of(owner, start, stop, step), frame),
-                        texts -> texts.getFirst() + "[" + String.join(":", texts.subList(1, 4)) + "]",
-                        values -> Members.slice(values.get(0), values.get(1), values.get(2), values.get(3)));
+                Members.slice(
+                        evaluate(owner, frame), evaluate(start, frame), evaluate(stop, frame), evaluate(step, frame));
             case Term.Call(var callee, var arguments) ->
-                copyLiterals(
-                        DeferredValues.applyCall(
-                                evaluate(callee, frame), "", evaluateArguments(arguments, frame), this::call),
-                        false);
+                copyLiterals(call(evaluate(callee, frame), evaluateArguments(arguments, frame)), false);
             case Term.Filter(var input, var name, var arguments)
             when Set.of("default", "d").contains(name)
                     && arguments.positional().size() == 1
                     && arguments.named().isEmpty() -> {
                 // An unused fallback may be something that only Ansible knows, such as a rare fact.
                 var value = copyLiterals(evaluate(input, frame), false);
-                yield value instanceof Undefined || value instanceof Deferred
+                yield value instanceof Undefined
                         ? Filters.applyFilter(
                                 name, value, evaluateArguments(arguments, frame).map(each -> copyLiterals(each, false)))
                         : value;
@@ -294,34 +275,24 @@ final class Interpreter {
 
     private Object evaluateBinary(Term.Binary binary, Frame frame) {
         if (binary.operator().equals("~")) {
-            return applyOperator("~", evaluatePrinted(binary.left(), frame), evaluatePrinted(binary.right(), frame));
+            return Operators.apply("~", evaluatePrinted(binary.left(), frame), evaluatePrinted(binary.right(), frame));
         }
         var left = evaluate(binary.left(), frame);
         if (binary.operator().equals("and") || binary.operator().equals("or")) {
             return isTrue(left) == binary.operator().equals("and") ? evaluate(binary.right(), frame) : left;
         }
         var right = evaluate(binary.right(), frame);
-        var result = applyOperator(binary.operator(), left, right);
+        var result = Operators.apply(binary.operator(), left, right);
         return literals.contains(left) && (literals.contains(right) || right instanceof Long)
                 ? markAsLiteral(result)
                 : result;
-    }
-
-    private static Object applyOperator(String operator, Object left, Object right) {
-        return DeferredValues.apply(
-                List.of(left, right),
-                texts -> "(" + String.join(" " + operator + " ", texts) + ")",
-                values -> Operators.apply(operator, values.getFirst(), values.getLast()));
     }
 
     private Object evaluateComparison(Term.Comparison comparison, Frame frame) {
         var left = evaluate(comparison.first(), frame);
         for (var link : comparison.rest()) {
             var right = evaluate(link.getValue(), frame);
-            var holds = Operators.applyComparison(link.getKey().text(), left, right);
-            if (comparison.rest().size() == 1) {
-                return holds;
-            } else if (!isTrue(holds)) {
+            if (!Operators.holds(link.getKey().text(), left, right)) {
                 return false;
             }
             left = right;

@@ -21,8 +21,7 @@ public final class JinjaException extends RuntimeException {
         LIMIT,
         /** The operation would reveal a secret. */
         SECRET,
-        /** The operation needs a value that is known only during the run. */
-        DEFERRED,
+
         /** A variable exists, but its value is not available. */
         UNREADABLE
     }

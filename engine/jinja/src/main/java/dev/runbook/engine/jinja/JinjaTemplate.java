@@ -9,6 +9,7 @@ import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.jinja.JinjaValue.Secret;
 import dev.runbook.engine.jinja.JinjaValue.Undefined;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,7 +23,7 @@ public final class JinjaTemplate {
 
     private final Scalar source;
     private final boolean isVariable;
-    private final boolean isFile;
+
     private final List<Statement> body;
     private final List<Lexer.Token> tokens;
     private final int trailingNewlines;
@@ -32,7 +33,7 @@ public final class JinjaTemplate {
 
     private JinjaTemplate(Scalar written, boolean isVariable, boolean isExpression) {
         this.isVariable = isVariable;
-        isFile = !isVariable && !isExpression;
+
         var text = written.text();
 
         // Ansible does not pass a text without tags to Jinja, so such a text keeps its line endings.
@@ -96,6 +97,26 @@ public final class JinjaTemplate {
         return findSoleTerm().flatMap(JinjaTemplate::toDottedName);
     }
 
+    /** Returns the variables of a condition such as {@code a is changed or b.changed}, and nothing for any other template. */
+    public List<String> listResultsTestedForChange() {
+        var names = new ArrayList<String>();
+        var term = findSoleTerm();
+        return term.isPresent() && collectChangeTests(term.get(), names) ? names : List.of();
+    }
+
+    private static boolean collectChangeTests(Term term, List<String> names) {
+        return switch (term) {
+            case Term.Located(var _, var inner) -> collectChangeTests(inner, names);
+            case Term.Binary(var operator, var left, var right) ->
+                operator.equals("or") && collectChangeTests(left, names) && collectChangeTests(right, names);
+            case Term.Attribute(Term.Located(var _, Term.Name(var name)), var field) ->
+                field.equals("changed") && names.add(name);
+            case Term.Test(Term.Located(var _, Term.Name(var name)), var test, var _) ->
+                test.equals("changed") && names.add(name);
+            case Term _ -> false;
+        };
+    }
+
     private static Optional<String> toDottedName(Term term) {
         var names = new ArrayDeque<String>();
         var owner = term;
@@ -143,7 +164,7 @@ public final class JinjaTemplate {
         });
         Object result;
         try {
-            result = new Interpreter(source, isVariable, !isFile && trailingNewlines == 0, variables).run(body);
+            result = new Interpreter(source, isVariable, variables).run(body);
         } catch (JinjaException e) {
             if (e.kind() == JinjaException.Kind.LIMIT) {
                 exceededLimit = Optional.of(e);

@@ -33,22 +33,6 @@ public sealed interface JinjaValue {
         }
     }
 
-    /**
-     * A value that is known only during the run. An operation on it returns another deferred value.
-     *
-     * @param expression the Jinja expression that computes the value from the results of steps
-     */
-    record Deferred(String expression, Resolver resolver) implements JinjaValue {
-        /** Answers the questions about deferred values that an evaluation cannot leave open. */
-        public interface Resolver {
-            /** Returns the truth value with which the evaluation continues. */
-            boolean decide(String expression);
-
-            /** Returns the value that the expression has now, or throws a {@link JinjaException}. */
-            Object assume(String expression);
-        }
-    }
-
     /** A Python tuple, which never equals a list. */
     record Tuple(List<Object> items) implements JinjaValue {
         static Object of(Object... items) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class LazyMap extends AbstractMap<Object, Object> {
     /**
      * The key under which any mapping lists the keys that Ansible's mapping has in addition, or {@code *} for all keys
-     * but those of a skipped task. Reading such a key fails. Unlike a fallback, an entry survives copies and JSON.
+     * but those that only some results have. Reading such a key fails. Unlike a fallback, an entry survives copies and JSON.
      */
     public static final String UNAVAILABLE_KEYS = "_unavailable";
 
@@ -72,7 +72,10 @@ public final class LazyMap extends AbstractMap<Object, Object> {
         }
         if (map.get(UNAVAILABLE_KEYS) instanceof List<?> names
                 && (names.contains(key)
-                        || (names.contains("*") && !key.toString().matches("skip\\w+|unreachable")))) {
+                        || (names.contains("*")
+                                && !key.toString()
+                                        .matches(
+                                                "skip\\w+|unreachable|msg|rc|attempts|results|json|failed_when_result")))) {
             throw JinjaException.unsupported("the field \"" + key + "\" of this result");
         }
         return map instanceof LazyMap lazy ? lazy.fallback.apply(key) : createUndefinedEntry(key);

@@ -14,7 +14,6 @@ import static dev.runbook.engine.jinja.Values.typeName;
 import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.engine.jinja.JinjaValue.Attributes;
 import dev.runbook.engine.jinja.JinjaValue.Callable;
-import dev.runbook.engine.jinja.JinjaValue.Deferred;
 import dev.runbook.engine.jinja.JinjaValue.Range;
 import dev.runbook.engine.jinja.JinjaValue.Secret;
 import dev.runbook.engine.jinja.JinjaValue.Tuple;
@@ -54,9 +53,7 @@ final class Members {
 
     /** Evaluates {@code owner.name}, which prefers a method to an entry. */
     static Object getAttribute(Object owner, String name) {
-        return owner instanceof Deferred(var expression, var resolver)
-                ? new Deferred(expression + "." + name, resolver)
-                : findMethod(owner, name).orElseGet(() -> getItem(owner, name));
+        return findMethod(owner, name).orElseGet(() -> getItem(owner, name));
     }
 
     /** Evaluates {@code owner[key]}, which prefers an entry to a method. */
@@ -64,12 +61,7 @@ final class Members {
         if (owner instanceof Undefined) {
             return owner;
         }
-        if (owner instanceof Deferred || key instanceof Deferred) {
-            return DeferredValues.apply(
-                    List.of(owner, key),
-                    texts -> texts.getFirst() + "[" + texts.getLast() + "]",
-                    values -> getItem(values.getFirst(), values.getLast()));
-        }
+
         Values.asKey(key);
         if (key instanceof String name && !(owner instanceof Map<?, ?> map && map.containsKey(key))) {
             var method = findMethod(owner, name);

@@ -141,12 +141,4 @@ final class Operators {
             default -> toList(container).stream().anyMatch(each -> areEqual(each, item));
         };
     }
-
-    /** Returns the result of a comparison, which is deferred if an operand is. */
-    static Object applyComparison(String operator, Object left, Object right) {
-        return DeferredValues.apply(
-                List.of(left, right),
-                texts -> "(" + String.join(" " + operator + " ", texts) + ")",
-                values -> holds(operator, values.getFirst(), values.getLast()));
-    }
 }

@@ -87,12 +87,6 @@ final class Predicates {
         return Optional.ofNullable(test);
     }
 
-    /** Returns the name of a test that can follow {@code is}. Only {@code select} accepts the operators. */
-    static String toWord(String name) {
-        return Map.of("==", "eq", "!=", "ne", "<", "lt", "<=", "le", ">", "gt", ">=", "ge")
-                .getOrDefault(name, name);
-    }
-
     /** Reads a flag from the registered result of a task. */
     private static Object readFlag(Object result, String flag) {
         return Filters.applyFilter(

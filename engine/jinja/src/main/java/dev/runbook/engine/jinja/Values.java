@@ -7,7 +7,6 @@ import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.engine.jinja.JinjaValue.Attributes;
 import dev.runbook.engine.jinja.JinjaValue.Callable;
-import dev.runbook.engine.jinja.JinjaValue.Deferred;
 import dev.runbook.engine.jinja.JinjaValue.Range;
 import dev.runbook.engine.jinja.JinjaValue.Secret;
 import dev.runbook.engine.jinja.JinjaValue.Tuple;
@@ -76,9 +75,6 @@ public final class Values {
 
     static String typeName(Object value) {
         return switch (value) {
-            case Deferred _ ->
-                throw new JinjaException(
-                        JinjaException.Kind.DEFERRED, "the result of an earlier task cannot be used in this way");
             case Tuple _ -> "a tuple";
             case Range _ -> "a range";
             case Callable _ -> "a function";
@@ -95,7 +91,7 @@ public final class Values {
             case Map<?, ?> map -> !map.isEmpty();
             case List<?> _, Tuple _, Range _ -> !toList(value).isEmpty();
             case Secret secret -> isTrue(secret.value().get());
-            case Deferred(var expression, var resolver) -> resolver.decide(expression);
+
             default -> value != NONE;
         };
     }
@@ -125,7 +121,7 @@ public final class Values {
                     case Map<?, ?> map -> map.keySet();
                     case String text ->
                         text.codePoints().mapToObj(Character::toString).toList();
-                    case Deferred _ -> toList(DeferredValues.assumeAll(value));
+
                     default -> throw createTypeError("a list", value);
                 });
     }
@@ -204,12 +200,15 @@ public final class Values {
         return toOutput(value, false);
     }
 
+    /** Parses JSON as the filter {@code from_json} does. */
+    public static Object parseJson(String text) {
+        return Filters.applyFilter("from_json", text, new Arguments(List.of(), Map.of()));
+    }
+
     static boolean areEqual(Object left, Object right) {
         requireDefined(left);
         requireDefined(right);
-        if (left instanceof Deferred || right instanceof Deferred) {
-            return isTrue(Operators.applyComparison("==", left, right));
-        }
+
         if (left instanceof Secret || right instanceof Secret) {
             return areEqual(SecretValues.reveal(left), SecretValues.reveal(right));
         }

@@ -1,12 +1,9 @@
 package dev.runbook.engine.language;
 
-import dev.runbook.api.action.Action;
-import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.model.CommandResult;
-import dev.runbook.api.model.RunTimeText;
 import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.expression.ParameterBindingResult;
 import dev.runbook.engine.language.expression.Template;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -74,33 +71,23 @@ public sealed interface StepWhenCondition
         }
     }
 
-    /** The condition of an Ansible task, which has already been evaluated as far as that is possible before the run. */
+    /** The condition of an Ansible task, which has already been evaluated. */
     record TaskCondition(Map<String, HostTask> hosts) implements StepWhenCondition {
         /**
          * The task on one host that does not skip it.
          *
-         * @param result the name by which guards refer to the result. It ends with an underscore and a unique number.
-         * @param guard a Jinja expression over the results of earlier steps, or empty if the step always runs
-         * @param description the guard in the words of the playbook
-         * @param sample the result that the step's read-only command had before the run, if it was read
+         * @param triggers the steps of which one must change its host, or empty if the step always runs
+         * @param uncertainty in a forecast, a note that says what only the run can decide about the step
          */
-        public record HostTask(
-                String result,
-                Optional<String> guard,
-                String description,
-                Optional<CommandResult> sample,
-                Concealment concealment) {
-            /** Returns the action that takes the place of a skipped task, and that runs only if the guard has become true. */
-            public static Action createSkipCheck() {
-                return new ControllerEvaluatedAction.Fail(
-                        "the step is still not needed",
-                        RunTimeText.of("the plan has skipped this step, but its condition is true now; plan again"));
-            }
-
-            /** Returns the name under which a host stores the result of a command. */
-            public static String toFileName(String result) {
-                return "result-task-" + result.substring(result.lastIndexOf('_') + 1);
-            }
+        public record HostTask(List<Cause> triggers, Optional<String> uncertainty, Concealment concealment) {
+            /**
+             * An earlier step of the same stage.
+             *
+             * @param step the step's {@link Step#index}
+             * @param host the host of the task, even if the step is delegated
+             * @param task names the task and its position
+             */
+            public record Cause(int step, String host, String task) {}
         }
 
         @Override

@@ -134,7 +134,7 @@ public final class ExpressionErrors {
                         prefix + summary,
                         "define the variable in the inventory or under \"vars\", or add a fallback such as"
                                 + " `| default('')`");
-            case UNSUPPORTED, DEFERRED ->
+            case UNSUPPORTED ->
                 Problem.at(
                         position,
                         "jinja-unsupported",

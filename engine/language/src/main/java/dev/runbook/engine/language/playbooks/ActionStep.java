@@ -15,6 +15,9 @@ final class ActionStep extends AbstractStepType<ActionStep.Parameters> {
     static final ActionStep CHECK = new ActionStep("assert", StepExecutionRole.READ_ONLY);
     static final ActionStep MESSAGE = new ActionStep("debug", StepExecutionRole.READ_ONLY);
 
+    /** Stands for a task whose arguments a forecast does not know. */
+    static final ActionStep UNKNOWN = new ActionStep("task");
+
     private ActionStep(String name, StepExecutionRole... roles) {
         super(name, Parameters.class, "Runs an Ansible task.", roles);
     }

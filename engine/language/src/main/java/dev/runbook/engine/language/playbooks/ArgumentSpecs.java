@@ -1,11 +1,9 @@
 package dev.runbook.engine.language.playbooks;
 
-import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
-import dev.runbook.engine.jinja.DeferredValues;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.Values;
 import java.util.List;
@@ -40,7 +38,7 @@ record ArgumentSpecs(TaskScope scope) {
                         Task.asMapping(scope.task.getCall().value(), "options"),
                         name -> defined.contains(name) || name.startsWith("ansible_") ? scope.lookUp(name) : null)
                 .reduce((first, second) -> first + "; " + second)
-                .<Outcome>map(text -> new Outcome.Failure(RunTimeText.of(text)))
+                .<Outcome>map(Outcome.Failure::new)
                 .orElseGet(Outcome.Passed::new);
     }
 
@@ -72,20 +70,20 @@ record ArgumentSpecs(TaskScope scope) {
         if (value instanceof JinjaValue.Secret) {
             return Stream.empty();
         }
-        var known = value instanceof JinjaValue.Deferred ? DeferredValues.assumeAll(value) : value;
+
         var type = findText(spec, typeKey).orElse("raw");
         boolean isConvertible = switch (type) {
-            case "bool" -> ModuleArguments.parseBoolean(known).isPresent();
-            case "int" -> known instanceof Boolean || known.toString().strip().matches("[-+]?\\d+(\\.0*)?");
-            case "float" -> known instanceof Boolean || known.toString().strip().matches("[-+\\d.eE]+");
-            case "list" -> !(known instanceof Map) && known != JinjaValue.None.NONE;
-            case "dict" -> known instanceof Map || (known instanceof String text && text.matches("(?s)\\{.*|.*=.*"));
+            case "bool" -> ModuleArguments.parseBoolean(value).isPresent();
+            case "int" -> value instanceof Boolean || value.toString().strip().matches("[-+]?\\d+(\\.0*)?");
+            case "float" -> value instanceof Boolean || value.toString().strip().matches("[-+\\d.eE]+");
+            case "list" -> !(value instanceof Map) && value != JinjaValue.None.NONE;
+            case "dict" -> value instanceof Map || (value instanceof String text && text.matches("(?s)\\{.*|.*=.*"));
             default -> true;
         };
         if (!isConvertible) {
             return Stream.of(name + " must have the type " + type);
         }
-        if (known instanceof Map<?, ?> map) {
+        if (value instanceof Map<?, ?> map) {
             return Task.find(spec, "options").stream()
                     .flatMap(options -> findViolations(Task.asMapping(options, "options"), map::get))
                     .map(violation -> name + "." + violation);
@@ -94,7 +92,7 @@ record ArgumentSpecs(TaskScope scope) {
                 .flatMap(scope::evaluateNow)
                 .map(CommandModules::splitList)
                 .orElse(List.of());
-        return choices.isEmpty() || choices.stream().anyMatch(choice -> isSame(choice, known))
+        return choices.isEmpty() || choices.stream().anyMatch(choice -> isSame(choice, value))
                 ? Stream.empty()
                 : Stream.of(name + " must be one of " + String.join(", ", choices));
     }

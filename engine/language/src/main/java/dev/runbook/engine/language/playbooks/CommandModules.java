@@ -4,11 +4,14 @@ import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.RunTimeExpression;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
-import dev.runbook.engine.jinja.DeferredValues;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaValue;
+import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.expression.ExpressionErrors;
 import java.time.Duration;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,8 +39,9 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
     /** The value of {@link #UNDO} that runs the command again after the rollback has restored the files. */
     private static final String REPEAT = "repeat";
 
-    private static final String RESULT = Outcome.Command.RESULT;
-    private static final String JSON = "(" + RESULT + ".stdout | from_json)";
+    /** The environment variable that carries a command line with a private value. */
+    private static final String PRIVATE_COMMAND = "RUNBOOK_COMMAND";
+
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)|\\$\\{(\\w+)}|^~(?=/|$)|[^$]+|\\$");
 
     Optional<Outcome> find(String module) {
@@ -52,8 +57,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                                 arguments.ignore("get_mime", "get_attributes").takeText("checksum_algorithm", "sha1");
                         yield createRead(
                                 "read the status of " + path,
-                                Map.of("stat", JSON),
-                                Map.of(),
+                                text -> Map.of("stat", Values.parseJson(text)),
                                 "stat",
                                 requireExpanded(path),
                                 arguments.takeFlag("follow", false) ? "-L" : "",
@@ -61,28 +65,25 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                     }
                     case "slurp" -> {
                         var path = arguments.alias("src", "path").takeText("src");
-                        var fields = Map.of(
-                                "content",
-                                RESULT + ".stdout",
-                                "encoding",
-                                "'base64'",
-                                "source",
-                                DeferredValues.format(path));
-                        yield createRead("read " + path, fields, Map.of(), "slurp", requireExpanded(path));
+
+                        yield createRead(
+                                "read " + path,
+                                text -> Map.of("content", text, "encoding", "base64", "source", path),
+                                "slurp",
+                                requireExpanded(path));
                     }
+                    case "ping", "wait_for_connection" -> createPing();
                     case "find" -> createSearch();
                     case "package_facts" -> {
                         arguments.ignore("manager", "strategy");
-                        yield createRead("list the packages", Map.of(), Map.of("packages", JSON), "packages");
+                        yield createFactRead("list the packages", "packages", "packages");
                     }
-                    case "service_facts" ->
-                        createRead("list the services", Map.of(), Map.of("services", JSON), "services");
+                    case "service_facts" -> createFactRead("list the services", "services", "services");
                     case "getent" -> {
                         var database = arguments.takeText("database");
-                        yield createRead(
+                        yield createFactRead(
                                 "read the database " + database,
-                                Map.of(),
-                                Map.of("getent_" + database, JSON),
+                                "getent_" + database,
                                 "getent",
                                 database,
                                 arguments.takeText("key", ""),
@@ -117,8 +118,10 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         words.add(")");
         return createRead(
                 "list the files in " + String.join(", ", paths),
-                Map.of("files", JSON, "matched", "(" + JSON + " | length)"),
-                Map.of(),
+                text -> {
+                    var files = Values.toList(Values.parseJson(text));
+                    return Map.of("files", files, "matched", (long) files.size());
+                },
                 "find",
                 words.toArray(String[]::new));
     }
@@ -129,12 +132,37 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 : List.of(Values.toText(value).split(",", -1));
     }
 
-    private Outcome createRead(
-            String description, Map<String, String> fields, Map<String, String> facts, String script, String... words) {
-        var all = new HashMap<>(fields);
-        all.put("failed", "(" + RESULT + ".code != 0)");
-        var action = createReadAction(description, Optional.empty(), script, words);
-        return new Outcome.Command(action, Outcome.Preview.ALWAYS, false, all, facts, Optional.empty());
+    private Outcome createPing() {
+        var data = arguments.ignore("connect_timeout", "sleep", "timeout").takeText("data", "pong");
+        var delay = arguments.takeText("delay", "0");
+        var action = new RunCommandAction(
+                List.of("sleep", delay),
+                Optional.empty(),
+                DEFAULT_TIMEOUT,
+                new CommandSideEffect.NoSideEffect(),
+                Optional.of("check the connection"),
+                Optional.of(CommandOptions.of(Map.of(), List.of(0))));
+        return new Outcome.Command(action, Outcome.Purpose.REQUEST, _ -> Map.of("ping", data));
+    }
+
+    /** Creates a read whose {@code fields} come from the standard output of a script. */
+    private Outcome.Command createRead(
+            String description, Function<String, Map<String, Object>> fields, String script, String... words) {
+        return new Outcome.Command(
+                createReadAction(description, Optional.empty(), script, words),
+                Outcome.Purpose.READ,
+                output -> output.code() == 0 ? fields.apply(output.stdout()) : Map.of());
+    }
+
+    private Outcome createFactRead(String description, String fact, String script, String... words) {
+        var read = createRead(
+                description, text -> Map.of("ansible_facts", Map.of(fact, Values.parseJson(text))), script, words);
+        return new Outcome.Command(read.action(), read.purpose(), read.fields(), Optional.of(fact), Optional.empty());
+    }
+
+    /** Returns whether the script of a module has reported that other users cannot read its source. */
+    static boolean hasReadPrivateData(Outcome.Command command, CommandResult output) {
+        return command.purpose() == Outcome.Purpose.READ && output.stderr().equals("private");
     }
 
     private RunCommandAction createReadAction(
@@ -162,6 +190,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         var shell = arguments.takeText("executable", "/bin/sh");
         var argv = usesShell ? List.of(shell, "-c", line) : words.orElseGet(() -> CommandText.splitCommandLine(line));
 
+        Object written = usesShell ? line : argv;
         if (!usesShell && arguments.takeFlag("expand_argument_vars", true)) {
             argv = expandVariables(argv);
         }
@@ -169,7 +198,13 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             var input = arguments.takeText("stdin") + (arguments.takeFlag("stdin_add_newline", true) ? "\n" : "");
             argv = prepend(List.of("sh", "-c", "printf %s \"$0\" | \"$@\"", input), argv);
         }
+        boolean isPrivate = scope.hasReadPrivateValue();
         var environment = TaskEvaluator.readEnvironment(scope);
+        if (isPrivate) {
+            // Journals store the arguments of a command, but only the names of the secrets in its environment.
+            environment.put(PRIVATE_COMMAND, scope.protect(SecretText.of(CommandText.formatCommandLine(argv))));
+            argv = List.of("sh", "-c", "eval \"unset %1$s; exec $%1$s\"".formatted(PRIVATE_COMMAND));
+        }
         List<String> launcher = List.of();
         if (!environment.isEmpty() && new TaskUser(scope).findOtherUser().isPresent()) {
             // Variables such as LD_PRELOAD must not reach the programs that still run as root, so the variables
@@ -201,31 +236,43 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 readSideEffect(argv, prepend(launcher, List.of(usesShell ? shell : "/bin/sh", "-c"))),
                 Optional.empty(),
                 Optional.of(CommandOptions.of(environment, List.of(0))));
-        var fields = new HashMap<>(
-                Map.of("failed", "(" + RESULT + ".code != 0)", "cmd", DeferredValues.format(usesShell ? line : argv)));
-        // Ansible reports the error number of a missing program, where timeout(1) exits with 127.
-        fields.put(
-                "rc",
-                usesShell
-                        ? RESULT + ".code"
-                        : "(2 if %1$s.code == 127 and 'timeout: ' in %1$s.stderr else %1$s.code)".formatted(RESULT));
-        if (!scope.task.getModule().equals("raw")) {
-            fields.put(
-                    "msg",
-                    "('Error executing command.' if %s != %2$s.code else 'non-zero return code' if %2$s.code else '')"
-                            .formatted(fields.get("rc"), RESULT));
-        }
-        for (var stream : List.of("stdout", "stderr")) {
-            fields.put(stream, RESULT + "." + stream);
-            fields.put(stream + "_lines", RESULT + "." + stream + ".splitlines()");
-        }
-        Optional<RunCommandAction> skipCheck = Optional.empty();
+        Optional<Outcome.Command> skipCheck = Optional.empty();
         if (!creates.isEmpty() || !removes.isEmpty()) {
             var paths = (creates + " " + removes).strip();
-            skipCheck = Optional.of(
-                    createReadAction("check whether " + paths + " exists", directory, "creates", creates, removes));
+            var check = createReadAction("check whether " + paths + " exists", directory, "creates", creates, removes);
+            skipCheck = Optional.of(new Outcome.Command(
+                    check, Outcome.Purpose.READ, output -> describeSkippedCommand(written, output)));
         }
-        return new Outcome.Command(action, Outcome.Preview.declaredBy(scope), true, fields, Map.of(), skipCheck);
+        return new Outcome.Command(
+                action,
+                Outcome.Purpose.PROGRAM,
+                output -> describeCommand(written, usesShell, output),
+                Optional.empty(),
+                skipCheck);
+    }
+
+    private static Map<String, Object> describeCommand(Object command, boolean usesShell, CommandResult output) {
+        var fields = new HashMap<>(TaskResults.describeOutput(output));
+        fields.put("cmd", command);
+        fields.put("changed", true);
+        fields.put("msg", output.code() == 0 ? "" : "non-zero return code");
+        fields.put(LazyMap.UNAVAILABLE_KEYS, TaskResults.UNAVAILABLE_COMMAND_FIELDS);
+        // Ansible reports the error number of a missing executable, where timeout(1) exits with 127.
+        if (!usesShell && output.code() == 127 && output.stderr().contains("timeout: ")) {
+            fields.putAll(Map.of("rc", 2L, "changed", false, "msg", "Error executing command."));
+        }
+        return fields;
+    }
+
+    private static Map<String, Object> describeSkippedCommand(Object command, CommandResult output) {
+        var fields = new HashMap<>(describeCommand(command, /* usesShell= */ true, output));
+        fields.put("changed", false);
+        fields.put(
+                "msg",
+                output.stdout()
+                        .replaceFirst(
+                                "^skipped, since (.*) (exists|does not exist)$", "Did not run command since '$1' $2"));
+        return fields;
     }
 
     /**
@@ -236,8 +283,15 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
     private CommandSideEffect readSideEffect(List<String> argv, List<String> shell) {
         var written = scope.task.find("vars").flatMap(variables -> Task.find(Task.asMapping(variables, "vars"), UNDO));
         var value = written.flatMap(scope::evaluateNow);
+        if (written.isPresent() && scope.hasReadPrivateValue()) {
+            throw Refusals.unsupported(
+                    "`" + UNDO + "` on a task that uses a value from `no_log` or from a private file",
+                    "a rollback does not have that value. Write the value to a private file, and read the file in the command");
+        }
         if (value.isEmpty()) {
-            return new CommandSideEffect.PermanentSideEffect();
+            boolean mayChange = scope.task.findConstantCondition("changed_when").orElse(true);
+            return new CommandSideEffect.PermanentSideEffect(
+                    mayChange ? Optional.empty() : Optional.of(RunTimeExpression.FALSE), Optional.empty());
         }
         if (!(value.get() instanceof String line) || line.isBlank()) {
             throw Refusals.invalid(

@@ -1,11 +1,6 @@
 package dev.runbook.engine.language.playbooks;
 
-import dev.runbook.api.action.CommandOptions;
-import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
-import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.yaml.YamlValue;
@@ -15,6 +10,7 @@ import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.expression.ExpressionErrors;
 import dev.runbook.engine.language.expression.ExpressionScope;
@@ -23,16 +19,15 @@ import dev.runbook.engine.language.inventory.Inventory;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import dev.runbook.engine.language.inventory.pattern.HostPatternParser;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The state of one expansion of a playbook, or of the roles of a runbook. */
 final class Expansion {
@@ -41,12 +36,20 @@ final class Expansion {
     final Inventory inventory;
     final Set<String> tags;
     final PlaybookFiles files;
-    final Branches branches = new Branches();
+    final Stages stages;
+    final HostReader reader;
+    final HostReads reads;
     final StepWriter writer;
     final Map<String, Object> extraVariables = new HashMap<>();
 
-    /** The assumptions that the run already checks. */
-    final Set<Condition> assumptions = new HashSet<>();
+    /** Counts the reads of private variables. An evaluation during which the count grows has a private result. */
+    int privateReads;
+
+    /** Whether a forecast has used a value that may be different in the run. It then cannot predict a failure. */
+    boolean hasEstimates;
+
+    /** Whether a forecast has met a host, or a file of tasks, that only the run can name. */
+    boolean mayUseAnyHost;
 
     /** Whether the connections use sudo only because a task has asked for it. */
     final boolean isEscalated;
@@ -57,20 +60,20 @@ final class Expansion {
     Optional<AnsibleContent> includingStep = Optional.empty();
 
     private final RunbookLoadResult.LoadedRunbook loaded;
-    private final HostReader reader;
+
     private final Map<String, HostState> states = new HashMap<>();
-    private final Map<String, Map<String, Object>> facts = new HashMap<>();
-    private final Map<List<String>, Optional<List<String>>> answers = new HashMap<>();
-    private final Set<RunCommandAction> prefetched = new HashSet<>();
+    private final Map<String, InventoryHost> usedHosts = new LinkedHashMap<>();
     private final Set<List<Object>> reported = new HashSet<>();
-    private int failures;
+    private int resultNames;
 
     Expansion(
             Catalog catalog,
             RunbookLoadRequest request,
             RunbookLoadResult.LoadedRunbook loaded,
+            RunIdentity run,
             HostReader reader,
-            RunIdentity run) {
+            HostReads.FirstStage firstReads,
+            Optional<Stages.Engine> engine) {
         this.catalog = catalog;
         this.loaded = loaded;
         this.reader = reader;
@@ -78,9 +81,12 @@ final class Expansion {
         inventory = loaded.inventory();
         tags = loaded.tags();
         isEscalated = request.values().contains(Playbooks.ESCALATION);
-        files = new PlaybookFiles(request.environment(), inventory, problems::add);
+
         var steps = loaded.runbook().steps();
         writer = new StepWriter(steps.getFirst(), steps.getLast().index() + 1);
+        stages = new Stages(this, writer, engine);
+        reads = new HostReads(this, reader, firstReads);
+        files = new PlaybookFiles(request.environment(), inventory, problems::add, this);
     }
 
     HostState getState(InventoryHost host) {
@@ -99,7 +105,9 @@ final class Expansion {
 
     HostPattern parsePattern(YamlValue value, TaskScope scope) {
         var text = String.join(
-                ",", CommandModules.splitList(scope.evaluateNow(value).orElse("")));
+                ",",
+                CommandModules.splitList(stages.evaluate(scope.task, () -> scope.evaluateNow(value))
+                        .orElse("")));
         return new HostPatternParser(problems::add)
                 .parse(value.streamScalars()
                         .findFirst()
@@ -135,93 +143,88 @@ final class Expansion {
     }
 
     boolean checkConnection(InventoryHost host) {
+        usedHosts.put(host.name(), host);
         problems.addAll(RunbookLoader.collectConnectionProblems(List.of(host)));
         return host.connectionSettings() instanceof ConnectionSettingsResult.ValidSettings;
     }
 
-    /** Returns the facts of a host. The first use gathers those of all hosts of the play. */
-    Map<String, Object> getFacts(HostState state, Play play) {
-        if (!facts.containsKey(state.name())) {
-            var names = new HashSet<>(play.hosts);
-            names.removeAll(facts.keySet());
-            facts.putAll(reader.gatherFacts(Stream.concat(Stream.of(state.host), inventory.findHosts(names).stream())
-                    .distinct()
-                    .toList()));
+    void addStep(Step step) {
+        if (step.isSelectedBy(tags)) {
+            loaded.selectExecutingHosts(step).forEach(host -> usedHosts.put(host.name(), host));
         }
-        return facts.getOrDefault(state.name(), Map.of());
+        writer.add(step);
     }
 
-    /** Returns the user of a host's connection, followed by the user who has logged in. */
-    List<String> getUsers(InventoryHost host) {
-        return query(host, "id -un && printf %s \"${SUDO_USER:-$(id -un)}\"", "sh")
-                .orElse(List.of("root", "root"));
-    }
-
-    String getHome(InventoryHost host, String user) {
-        return query(host, "getent passwd \"$0\" | cut -d : -f 6", user)
-                .flatMap(lines -> lines.stream().findFirst())
-                .orElseThrow(() -> Branches.createUnknownValueError("the home directory of " + user));
-    }
-
-    /** Returns the lines that a read-only script prints. It runs once for each host and value of {@code $0}. */
-    private Optional<List<String>> query(InventoryHost host, String script, String argument) {
-        var action = new RunCommandAction(
-                        List.of("sh", "-c", script, argument),
-                        Optional.empty(),
-                        Duration.ofSeconds(30),
-                        new CommandSideEffect.NoSideEffect())
-                .withOptions(CommandOptions.of(Map.of(), List.of(0)));
-        return answers.computeIfAbsent(
-                List.of(host.name(), script, argument),
-                _ -> read(host, action).map(result -> result.stdout().lines().toList()));
-    }
-
-    Optional<CommandResult> read(InventoryHost host, RunCommandAction action) {
-        return reader.read(
-                host,
-                new RunCommandAction(
-                        action.argv(),
-                        action.workingDirectory(),
-                        action.deadline(),
-                        new CommandSideEffect.NoSideEffect(),
-                        action.description(),
-                        action.options()));
-    }
-
-    void requireCommands(String subject) {
-        if (!reader.allowsCommands()) {
-            throw Refusals.create(
-                    "probes-not-allowed",
-                    "the plan needs " + subject + ", but no task runs before the plan is confirmed",
-                    "review the tasks that have `check_mode: false`. To run them early, use `plan` with --run-probes"
-                            + " and -o FILE, and then apply that file");
+    List<InventoryHost> listUsedHosts() {
+        var hosts = new LinkedHashMap<>(usedHosts);
+        if (mayUseAnyHost) {
+            for (var host : inventory.hosts()) {
+                if (host.connectionSettings() instanceof ConnectionSettingsResult.ValidSettings) {
+                    hosts.put(host.name(), host);
+                }
+            }
+            inventory.findHost("localhost").ifPresent(host -> hosts.put(host.name(), host));
         }
+        hosts.keySet().removeAll(loaded.unreachable());
+        return List.copyOf(hosts.values());
     }
 
-    /** Records that the run will execute a command of the author, which may change anything on its host. */
-    void recordCommand(Task task, InventoryHost host) {
-        getState(host).hasPendingCommand = true;
-        if (host.connection() instanceof HostConnectionConfig.LocalConnection) {
-            files.recordCommandOnController(task);
+    RunbookLoadResult.LoadedRunbook createRunbook(List<Step> steps, List<Problem> warnings) {
+        var sources = new ArrayList<>(loaded.runbook().includedFiles());
+        sources.addAll(files.listDocuments());
+        return new RunbookLoadResult.LoadedRunbook(
+                loaded.runbook().withSteps(steps, sources),
+                inventory,
+                loaded.inputs(),
+                loaded.limit(),
+                tags,
+                loaded.unreachable(),
+                warnings);
+    }
+
+    String createResultName() {
+        resultNames++;
+        return "result-task-" + resultNames;
+    }
+
+    /** Warns of the keywords of a play, a block or a task that Ansible would act on. */
+    void warnAboutKeywordsWithoutEffect(Task task) {
+        for (var entry : task.own().entries()) {
+            var reason = switch (entry.name()) {
+                case "max_fail_percentage", "force_handlers" ->
+                    "a failure that nothing handles stops the run and rolls back all hosts";
+                case "ignore_unreachable" -> "an unreachable host stops the run, unless --unreachable names the host";
+                case "strategy" -> "the hosts run the tasks together, as with the strategy `linear`";
+                case "debugger" -> "there is no debugger";
+                default -> "";
+            };
+            if (!reason.isEmpty()
+                    && !String.valueOf(entry.value().toJavaValue()).matches("false|never|(.*\\.|mitogen_)?linear")) {
+                report(Problem.at(
+                                entry.key().position(),
+                                "ansible-difference",
+                                "`" + entry.name() + "` has no effect, because " + reason,
+                                "")
+                        .asWarning());
+            }
         }
     }
 
-    void prefetch(RunCommandAction action, Condition condition) {
-        requireCommands("the files that this task puts on the controller");
-        if (!condition.isAlways()) {
-            throw Branches.createUnknownValueError("the result of its condition");
+    /**
+     * Records a failure that nothing handles. A failure that is certain before the first change rejects the playbook.
+     *
+     * @return whether the interpreter continues only to find further problems
+     */
+    boolean failRun(Problem problem) {
+        boolean mustRun = stages.hasStarted() || stages.isInBlockWithAlways();
+        if (mustRun && !stages.isForecast()) {
+            stages.addFailure(problem);
+            return false;
         }
-        if (prefetched.add(action)
-                && read(InventoryHost.IMPLICIT_LOCALHOST, action).isEmpty()) {
-            throw Refusals.create(
-                    "probe-failed",
-                    "cannot " + action.describe() + " on the controller",
-                    "check the URL and the paths of the task");
-        }
-    }
-
-    int countFailures() {
-        return failures;
+        report(mustRun || hasEstimates ? problem.asWarning() : problem);
+        // The run would not get past this task, so the forecast of the later tasks proves nothing.
+        hasEstimates |= mustRun;
+        return true;
     }
 
     /** Runs a part of the expansion. Its failure is reported, so that one plan lists all problems. */
@@ -229,34 +232,41 @@ final class Expansion {
         try {
             work.run();
         } catch (JinjaException e) {
-            report(e, source.position(), "", Concealment.NONE);
+            report(ExpressionErrors.translate(e, "", "expression-failed", source.position()));
         } catch (IllegalArgumentException e) {
-            report(
-                    Refusals.create("invalid-value", String.valueOf(e.getMessage()), ""),
-                    source.position(),
-                    "",
-                    Concealment.NONE);
+            report(Problem.at(source.position(), "invalid-value", String.valueOf(e.getMessage()), ""));
+        } catch (MissingValueException e) {
+            if (e.isPending()) {
+                report(Problem.at(
+                        source.position(),
+                        "ansible-construct",
+                        "using " + e.subject() + " here is not supported",
+                        "store the value with `set_fact` first"));
+            } else {
+                hasEstimates = true;
+                mayUseAnyHost = true;
+                report(Problem.at(
+                                source.position(),
+                                "incomplete-forecast",
+                                "the plan cannot show or check this part, because it needs " + e.subject(),
+                                "")
+                        .asWarning());
+            }
         }
     }
 
-    void report(JinjaException failure, Task task, String host) {
-        report(failure, task, host, Concealment.NONE);
-    }
-
-    void report(JinjaException failure, Task task, String host, Concealment concealment) {
-        report(
-                failure,
-                task.own().position(),
-                "task \"" + task.describe() + "\"" + (host.isEmpty() ? "" : " on " + host) + ": ",
-                concealment);
+    static Problem describe(JinjaException failure, Task task, String host, Concealment concealment) {
+        var problem = concealment.applyTo(ExpressionErrors.translate(
+                failure, "", "expression-failed", task.own().position()));
+        return problem.withSummary(
+                "task \"" + task.describe() + "\"" + (host.isEmpty() ? "" : " on " + host) + ": " + problem.summary());
     }
 
     /** Reports a problem once, for the first host and item that have it. */
-    private void report(JinjaException failure, SourcePosition position, String prefix, Concealment concealment) {
-        failures++;
-        var problem = concealment.applyTo(ExpressionErrors.translate(failure, "", "expression-failed", position));
-        if (!problem.code().equals(Refusals.FOLLOW_ON) && reported.add(List.of(problem.where(), problem.code()))) {
-            problems.add(problem.withSummary(prefix + problem.summary()));
+    void report(Problem problem) {
+        if (!problem.code().equals(Refusals.FOLLOW_ON)
+                && reported.add(List.of(problem.where(), problem.code(), problem.severity()))) {
+            problems.add(problem);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.runbook.engine.language.playbooks;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.inventory.InventoryHost;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -14,6 +15,7 @@ import java.util.Map;
  * @param boundaries the ends of stages, by the number of {@code steps} before them
  * @param hosts every host that any stage may use
  * @param problems the warnings, and the errors that must prevent the run
+ * @param sources the files of tasks and variables that the forecast has read
  * @param needsEscalation whether the request must be loaded again with {@link Playbooks#ESCALATION}
  */
 public record Forecast(
@@ -21,4 +23,11 @@ public record Forecast(
         Map<Integer, Progress.Boundary> boundaries,
         List<InventoryHost> hosts,
         List<Problem> problems,
-        boolean needsEscalation) {}
+        List<Path> sources,
+        boolean needsEscalation) {
+
+    /** Returns whether a step stands for a task that may change its hosts, but whose arguments are unknown. */
+    public static boolean isUnknownChange(Step step) {
+        return ActionStep.UNKNOWN.equals(step.call().type());
+    }
+}

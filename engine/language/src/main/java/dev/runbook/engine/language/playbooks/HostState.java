@@ -1,7 +1,9 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.engine.language.inventory.InventoryHost;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -10,13 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
-/** What a playbook has done on one host so far. A variable is YAML, an evaluated value, or a {@link Choice}. */
+/** What a playbook has done on one host so far. A variable is YAML, an evaluated value, or a {@link Variable}. */
 final class HostState {
-    /** A variable that has a value only if a condition holds. Otherwise it has its previous value, if any. */
-    record Choice(Condition condition, Object value, Optional<Object> previous) {}
-
     final InventoryHost host;
 
     /** The {@code vars_files} of the current play. */
@@ -30,29 +29,39 @@ final class HostState {
     /** The facts of modules other than {@code setup}. */
     final Map<String, Object> moduleFacts = new HashMap<>();
 
-    /** The conditions under which each name or topic has been notified since the last flush. */
-    final Map<String, List<Condition>> topics = new LinkedHashMap<>();
+    /** The names and topics that tasks have notified since the last flush. */
+    final Map<String, Trigger> topics = new LinkedHashMap<>();
 
-    /** The conditions under which each handler has been notified. */
-    final IdentityHashMap<Task, List<Condition>> notifications = new IdentityHashMap<>();
+    /** The handlers that have been notified. */
+    final IdentityHashMap<Task, Trigger> notifications = new IdentityHashMap<>();
 
-    /** The conditions under which each role has completed in the current play, by its identity. */
-    final Map<List<Object>, List<Condition>> finishedRoles = new HashMap<>();
+    /** The identities of the roles that have completed in the current play. */
+    final Set<List<Object>> finishedRoles = new HashSet<>();
 
-    /** The conditions under which a task or a handler of each role has run in the current play, by its identity. */
-    final Map<List<Object>, List<Condition>> executions = new HashMap<>();
-
-    /** The conditions under which a task has failed that an enclosing block will rescue. */
-    final List<Condition> failures = new ArrayList<>();
-
-    /** The conditions under which the host has left the current play. */
-    final List<Condition> exits = new ArrayList<>();
+    /** The identities of the roles of which a task or a handler has run in the current play. */
+    final Set<List<Object>> startedRoles = new HashSet<>();
 
     final Set<String> moduleFlags = new HashSet<>();
-    boolean hasFacts;
 
-    /** Whether an earlier task runs a command of the author on this host. */
-    boolean hasPendingCommand;
+    /** The failures that make the host skip tasks. Each {@code rescue} section that the host reaches takes one. */
+    final Deque<Problem> failures = new ArrayDeque<>();
+
+    /** The number of {@code rescue} sections that cover the current task. */
+    int rescueDepth;
+
+    boolean hasLeftPlay;
+
+    /** In a forecast, the unknown value that decides whether the host reaches the current task. */
+    Optional<String> doubt = Optional.empty();
+
+    /** In a forecast, the unknown value that decides whether the host is on its way to a {@code rescue} section. */
+    Optional<String> possibleFailure = Optional.empty();
+
+    /** In a forecast, the unknown value that decides whether the host has left the play. */
+    Optional<String> possibleExit = Optional.empty();
+
+    /** Returns the facts of the latest {@code setup}, or throws a {@link MissingValueException}. */
+    Optional<Supplier<Map<String, Object>>> facts = Optional.empty();
 
     /** The user as whom Ansible would have gathered the facts, unless that is the user of the connection. */
     Optional<String> factUser = Optional.empty();
@@ -65,25 +74,36 @@ final class HostState {
         return host.name();
     }
 
-    static void assign(Map<String, Object> target, String name, Condition condition, Object value) {
-        target.put(
-                name,
-                condition.isAlways() ? value : new Choice(condition, value, Optional.ofNullable(target.get(name))));
+    boolean isActive() {
+        return !hasLeftPlay && failures.isEmpty();
     }
 
-    /** Adds to a condition that the host has neither failed nor left the play. Returns empty if it certainly has. */
-    Optional<Condition> requireActive(Condition base) {
-        var stops = Stream.concat(failures.stream(), exits.stream()).toList();
-        return exclude(base, stops);
+    Optional<String> findDoubt() {
+        return doubt.or(() -> possibleFailure).or(() -> possibleExit);
     }
 
-    /** Adds to a condition that none of the others holds. Returns empty if one certainly does. */
-    static Optional<Condition> exclude(Condition base, List<Condition> others) {
-        var result = Optional.of(base);
-        for (var other : others) {
-            result = result.filter(known -> !known.literals().containsAll(other.literals()))
-                    .flatMap(known -> other.negate().map(known::and));
+    /** Ends the play for this host. With a doubt, a forecast only notes that the play may have ended. */
+    void leavePlay(Optional<String> unknown) {
+        hasLeftPlay = hasLeftPlay || unknown.isEmpty();
+        possibleExit = hasLeftPlay ? Optional.empty() : unknown;
+    }
+
+    /** Notes in a forecast that an unknown value may send the host to a {@code rescue} section. */
+    void recordPossibleFailure(String subject) {
+        if (rescueDepth > 0) {
+            possibleFailure = Optional.of(subject);
+            variables.put("ansible_failed_task", Variable.unknown(subject, false));
+            variables.put("ansible_failed_result", Variable.unknown(subject, false));
         }
-        return result;
+    }
+
+    void finishPlay() {
+        playVariables.clear();
+        topics.clear();
+        notifications.clear();
+        finishedRoles.clear();
+        startedRoles.clear();
+        hasLeftPlay = false;
+        possibleExit = Optional.empty();
     }
 }

@@ -8,49 +8,126 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
-import java.util.function.Supplier;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
 
-/** Turns the tasks of a playbook into steps, one stage at a time. */
+/**
+ * Turns the tasks of a playbook into steps, one stage at a time. The tasks are evaluated on a separate thread, whose
+ * stack is the position in the playbook. That thread runs only while a method of this class waits for it.
+ */
 public final class Interpreter implements AutoCloseable {
-    private final Supplier<Optional<RunbookLoadResult>> expansion;
+    private static final long STACK_BYTES = 16L * 1024 * 1024;
 
+    private final Catalog catalog;
+    private final RunbookLoadRequest request;
+    private final RunbookLoadResult.LoadedRunbook loaded;
+    private final RunIdentity run;
+    private final Thread thread;
+    private final BlockingQueue<Stages.Reply> replies = new LinkedBlockingQueue<>();
+
+    /** The forecast reuses the reads of the first stage, so that it starts from the same steps. */
+    private final HostReads.FirstStage firstReads = new HostReads.FirstStage();
+
+    private volatile CompletableFuture<Progress> progress = new CompletableFuture<>();
+    private volatile boolean isWaiting;
+
+    /** Creates an interpreter for a runbook that has been loaded from the given request. */
     public Interpreter(
             Catalog catalog,
             RunbookLoadRequest request,
             RunbookLoadResult.LoadedRunbook loaded,
             HostReader reader,
             RunIdentity run) {
-        expansion = () -> Playbooks.expand(catalog, request, loaded, reader, run);
+        this.catalog = catalog;
+        this.request = request;
+        this.loaded = loaded;
+        this.run = run;
+        thread = Thread.ofPlatform()
+                .name("interpreter")
+                .daemon()
+                .stackSize(STACK_BYTES)
+                .uncaughtExceptionHandler((_, failure) -> progress.completeExceptionally(failure))
+                .unstarted(() -> {
+                    var last = interpret(reader);
+                    progress.complete(last);
+                });
     }
 
     /** Evaluates the tasks of the first stage. */
     public Progress start() {
-        return switch (expansion.get().orElse(null)) {
-            case null -> new Progress.EscalationNeeded();
-            case RunbookLoadResult.LoadFailure failed ->
-                new Progress.Failure(failed.problems(), List.of(), OptionalInt.empty());
-            case RunbookLoadResult.LoadedRunbook steps ->
-                new Progress.Stage(
-                        1, steps, Optional.empty(), false, OptionalInt.empty(), Set.of(), List.of(), Map.of());
-        };
+        thread.start();
+        return awaitProgress();
     }
 
     /** Evaluates the tasks after the first stage without results. A replay does not need the answers of {@code reader}. */
     public Forecast forecast(HostReader reader) {
-        return new Forecast(List.of(), Map.of(), List.of(), List.of(), false);
+        var expansion = new Expansion(catalog, request, loaded, run, reader, firstReads, Optional.empty());
+        try {
+            new Playbooks(expansion).run(request, loaded);
+            return expansion.stages.finishForecast();
+        } catch (TaskUser.EscalationNeededException e) {
+            return new Forecast(List.of(), Map.of(), List.of(), List.of(), List.of(), true);
+        }
     }
 
     /** Continues with the results of a finished stage, or without results after a failure that has a floor. */
     public Progress next(Map<StepResult.Key, StepResult> results) {
-        throw new IllegalStateException("the interpreter has ended");
+        if (!isWaiting) {
+            throw new IllegalStateException("the interpreter has ended");
+        }
+        return resume(new Stages.Reply(results, false));
     }
 
     /** Continues after a stage that could not be planned or finished, with the results that exist. */
     public Progress.Failure abort(Map<StepResult.Key, StepResult> results) {
-        return new Progress.Failure(List.of(), List.of(), OptionalInt.empty());
+        return isWaiting
+                ? (Progress.Failure) resume(new Stages.Reply(results, true))
+                : new Progress.Failure(List.of(), List.of(), OptionalInt.empty());
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        isWaiting = false;
+        thread.interrupt();
+    }
+
+    private Progress resume(Stages.Reply reply) {
+        isWaiting = false;
+        progress = new CompletableFuture<>();
+        replies.add(reply);
+        return awaitProgress();
+    }
+
+    private Progress awaitProgress() {
+        try {
+            return progress.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private Progress interpret(HostReader reader) {
+        var expansion = new Expansion(catalog, request, loaded, run, reader, firstReads, Optional.of(this::awaitReply));
+        try {
+            new Playbooks(expansion).run(request, loaded);
+            return expansion.stages.finish();
+        } catch (Stages.RunFailedException e) {
+            return expansion.stages.createFailure(OptionalInt.empty());
+        } catch (TaskUser.EscalationNeededException e) {
+            return new Progress.EscalationNeeded();
+        }
+    }
+
+    private Stages.Reply awaitReply(Progress reached) {
+        isWaiting = true;
+        progress.complete(reached);
+        try {
+            return replies.take();
+        } catch (InterruptedException e) {
+            throw new CancellationException("the interpreter has been closed");
+        }
+    }
 }

@@ -2,7 +2,6 @@ package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.action.PythonPattern;
 import dev.runbook.api.step.ModuleArguments;
-import dev.runbook.engine.jinja.DeferredValues;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.Values;
@@ -53,7 +52,7 @@ record Lookups(TaskScope scope) {
         boolean strips = name.equals("file") && options.takeFlag("rstrip", true);
         TaskScope.requireNoneLeft(options);
         if (name.equals("file") || name.equals("fileglob")) {
-            streamNames(terms).forEach(file -> files.requireNoPendingCommand(file, scope.task));
+            files.requireCurrentFiles();
         }
         Stream<?> found = switch (name) {
             case "list" -> terms.stream();
@@ -76,11 +75,7 @@ record Lookups(TaskScope scope) {
             }
             case "subelements" -> listSubelements(terms).stream();
             case "sequence" -> terms.stream().flatMap(term -> createSequence(Values.toText(term)));
-            case "env" ->
-                streamNames(terms)
-                        .map(variable -> Optional.<Object>ofNullable(
-                                        files.environment.ansible().get(variable))
-                                .orElse(fallback.orElse("")));
+            case "env" -> streamNames(terms).map(variable -> readEnvironment(variable, fallback.orElse("")));
             case "vars" ->
                 streamNames(terms)
                         .map(scope::lookUp)
@@ -105,7 +100,13 @@ record Lookups(TaskScope scope) {
                 streamNames(terms)
                         .map(file -> files.readTemplate(files.locate("templates", file, scope.task, scope.play))
                                 .evaluate(scope::lookUp));
-            case "fileglob" -> streamNames(terms).flatMap(this::glob);
+            case "fileglob" ->
+                streamNames(terms)
+                        .flatMap(pattern -> files
+                                .readOnce(
+                                        "glob " + pattern + " in " + files.listSearchPath(scope.task, scope.play),
+                                        () -> glob(pattern).toList())
+                                .stream());
             case "first_found" -> findFirst(terms, skips || ignoresErrors).stream();
             default ->
                 throw Refusals.unsupported(
@@ -115,12 +116,20 @@ record Lookups(TaskScope scope) {
         return found.map(Object.class::cast).toList();
     }
 
+    private Object readEnvironment(String name, Object fallback) {
+        var files = scope.expansion.files;
+        var found = files.readOnce(
+                "env " + name,
+                () -> Stream.ofNullable(files.environment.ansible().get(name)).toList());
+        return found.isEmpty() ? fallback : found.getFirst();
+    }
+
     private static Stream<String> streamNames(List<Object> terms) {
         return flatten(terms, 1).stream().map(Values::toText);
     }
 
     private static Map<?, ?> asMap(Object value) {
-        if (DeferredValues.assumeAll(value) instanceof Map<?, ?> map) {
+        if (value instanceof Map<?, ?> map) {
             return map;
         }
         throw JinjaException.invalid("the lookup needs a mapping");
@@ -132,8 +141,7 @@ record Lookups(TaskScope scope) {
 
     private static List<Object> flatten(List<?> items, int levels) {
         var flat = new ArrayList<Object>();
-        for (var item : items) {
-            var value = item instanceof JinjaValue.Deferred && levels > 0 ? DeferredValues.assumeAll(item) : item;
+        for (var value : items) {
             flat.addAll(value instanceof List<?> inner && levels > 0 ? flatten(inner, levels - 1) : List.of(value));
         }
         return flat;

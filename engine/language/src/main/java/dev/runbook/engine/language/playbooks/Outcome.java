@@ -1,19 +1,21 @@
 package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.model.RunTimeText;
-import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.step.StepType;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** What one task does for one item on one host, after its arguments have been evaluated. */
 sealed interface Outcome {
-    record Skipped() implements Outcome {}
-
-    /** A task that needs no step. */
-    record Passed() implements Outcome {}
+    /** A task that needs no step. {@code fields} belong to its result. */
+    record Passed(Map<String, Object> fields) implements Outcome {
+        Passed() {
+            this(Map.of());
+        }
+    }
 
     record Variables(Map<String, Object> values, boolean isFromFile) implements Outcome {}
 
@@ -21,45 +23,52 @@ sealed interface Outcome {
 
     record Meta(String action) implements Outcome {}
 
-    record Message(RunTimeText text) implements Outcome {}
+    record Setup() implements Outcome {}
 
-    record Failure(RunTimeText text) implements Outcome {}
+    record Message(String text) implements Outcome {}
 
-    /** A step of a plugin. {@code flags} are the host's {@link ModuleArguments#flags} after the task. */
-    record Change(StepType<?> type, Record parameters, Set<String> flags) implements Outcome {}
-
-    /** A command that fills a cache on the controller before the plan is built. */
-    record Prefetch(RunCommandAction action) implements Outcome {}
-
-    /** Whether a command may run before the run starts, so that the plan can use its result. */
-    enum Preview {
-        /** The command is the script of a module that only reads, such as {@code stat}. */
-        ALWAYS,
-        /** The author has declared that the command is safe in a dry run, so {@code plan --run-probes} may run it. */
-        IF_ALLOWED,
-        NEVER;
-
-        /** Returns what the author of a task has declared. The text of a command does not show what it does. */
-        static Preview declaredBy(TaskScope scope) {
-            return scope.findFlag("check_mode").orElse(true) ? NEVER : IF_ALLOWED;
+    /** A failure that the author has asked for. {@code text} explains it, and {@code fields} belong to the result. */
+    record Failure(String text, Map<String, Object> fields) implements Outcome {
+        Failure(String text) {
+            this(text, Map.of("msg", text));
         }
     }
 
     /**
+     * A step of a plugin.
+     *
+     * @param flags the host's {@link ModuleArguments#flags} after the task
+     * @param destination the path at or below which the step writes, if its arguments name one
+     */
+    record Change(StepType<?> type, Record parameters, Set<String> flags, Optional<String> destination)
+            implements Outcome {}
+
+    /**
      * A command on the host.
      *
-     * @param fields the Jinja expression for each field of the registered result, with {@link #RESULT} for the result
-     * @param facts the same for the facts that the task sets
-     * @param skipCheck a command that prints a reason if this command must be skipped, for {@code creates} and {@code removes}
+     * @param fields returns the fields of the registered result
+     * @param fact the name of the fact that the task sets. Its value is in the field {@code ansible_facts}.
+     * @param skipCheck a read whose result replaces that of the command if it prints anything, for {@code creates} and {@code removes}
      */
     record Command(
             RunCommandAction action,
-            Preview preview,
-            boolean reportsChange,
-            Map<String, String> fields,
-            Map<String, String> facts,
-            Optional<RunCommandAction> skipCheck)
+            Purpose purpose,
+            Function<CommandResult, Map<String, Object>> fields,
+            Optional<String> fact,
+            Optional<Command> skipCheck)
             implements Outcome {
-        static final String RESULT = "$RESULT";
+        Command(RunCommandAction action, Purpose purpose, Function<CommandResult, Map<String, Object>> fields) {
+            this(action, purpose, fields, Optional.empty(), Optional.empty());
+        }
+    }
+
+    /** Who has written a command, and what it may do. */
+    enum Purpose {
+        /** The script of a module that only reads, such as {@code stat}. It needs no step while no change is pending. */
+        READ,
+        /** A request or a ping, which runs at its position and reports no change. */
+        REQUEST,
+        /** A command of the author, which may do anything. */
+        PROGRAM
     }
 }

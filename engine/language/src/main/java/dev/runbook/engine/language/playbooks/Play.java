@@ -17,8 +17,8 @@ final class Play {
     final List<Task> roleHandlers = new ArrayList<>();
     final List<Task> ownHandlers = new ArrayList<>();
     final List<Task> includedHandlers = new ArrayList<>();
-    List<String> hosts = List.of();
-    List<String> batch = List.of();
+    List<HostState> hosts = List.of();
+    List<HostState> batch = List.of();
 
     /** Creates a play of the playbook in the given directory. */
     Play(Mapping keys, Path directory) {

@@ -44,6 +44,7 @@ record PlayReader(Expansion expansion, Play play) {
     }
 
     private PlayNode readTask(Task task) {
+        expansion.warnAboutKeywordsWithoutEffect(task);
         if (task.own().keys().contains("block")) {
             rejectKeys(
                     task,
@@ -51,6 +52,7 @@ record PlayReader(Expansion expansion, Play play) {
                     key -> !key.matches("block|rescue|always")
                             && (!Task.KEYWORDS.contains(key) || key.matches("loop|register|until")));
             return new PlayNode.Block(
+                    task.own().position(),
                     readTasks(task.find("block"), task),
                     readTasks(task.find("rescue"), task),
                     readTasks(task.find("always"), task));
@@ -71,7 +73,7 @@ record PlayReader(Expansion expansion, Play play) {
         }
         var arguments = expansion.createStaticScope(task, play).evaluateArguments();
         return module.equals("import_tasks")
-                ? new PlayNode.Block(readTaskFile(arguments, task, task))
+                ? new PlayNode.Block(task.own().position(), readTaskFile(arguments, task, task))
                 : readIncludedRole(arguments, task, true);
     }
 
@@ -112,7 +114,8 @@ record PlayReader(Expansion expansion, Play play) {
     List<PlayNode> readTaskFile(ModuleArguments arguments, Task include, Task parent) {
         var name = arguments.alias("file", FreeForm.TEXT).takeText("file");
         TaskScope.requireNoneLeft(arguments);
-        return readTasks(Optional.of(expansion.files.read(expansion.files.locateTasks(name, include, play))), parent);
+        var path = expansion.stages.evaluate(include, () -> expansion.files.locateTasks(name, include, play));
+        return readTasks(Optional.of(expansion.files.read(path)), parent);
     }
 
     /** Reads the role of an {@code include_role} or {@code import_role} task. */

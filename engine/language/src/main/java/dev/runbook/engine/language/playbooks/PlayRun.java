@@ -1,27 +1,35 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.language.Concealment;
+import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.pattern.HostPatternParser;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Expands one play in Ansible's order. Each method takes the hosts that reach a node, with the condition under which they do. */
+/** Runs one play in the order of Ansible's linear strategy. Each method takes the hosts that reach a node. */
 final class PlayRun {
     private static final Set<String> PLAY_KEYS = Set.of(
             "hosts",
@@ -41,17 +49,22 @@ final class PlayRun {
             "max_fail_percentage");
 
     private final Expansion expansion;
+    private final Stages stages;
     private final Play play;
     private final PlayReader reader;
     private final Task root;
 
-    /** The number of enclosing blocks that have a {@code rescue} section. */
-    private int rescueDepth;
+    /** The dynamic includes around the current task. */
+    private final Deque<SourcePosition> openIncludes = new ArrayDeque<>();
+
+    /** The floor of the block whose {@code always} section is running. */
+    private OptionalInt alwaysFloor = OptionalInt.empty();
 
     private boolean isInHandler;
 
     PlayRun(Expansion expansion, Mapping keys, Path directory) {
         this.expansion = expansion;
+        stages = expansion.stages;
         play = new Play(keys, directory);
         reader = new PlayReader(expansion, play);
         root = Task.ofPlay(keys);
@@ -61,7 +74,7 @@ final class PlayRun {
     void runPlay(List<Mapping> imported) {
         for (var entry : play.keys.entries()) {
             if (!PLAY_KEYS.contains(entry.name()) && !Task.KEYWORDS.contains(entry.name())) {
-                expansion.report(
+                expansion.report(Expansion.describe(
                         Refusals.unsupported(
                                         "the keyword " + entry.name(),
                                         entry.name().equals("vars_prompt")
@@ -69,9 +82,11 @@ final class PlayRun {
                                                 : "check the spelling")
                                 .at(entry.key().position()),
                         root,
-                        "");
+                        "",
+                        Concealment.NONE));
             }
         }
+        expansion.warnAboutKeywordsWithoutEffect(root);
         imported.forEach(keys -> play.variables.putAll(Task.readVariables(Task.find(keys, "vars"))));
         play.variables.putAll(Task.readVariables(Task.find(play.keys, "vars")));
         var scope = expansion.createStaticScope(root, play);
@@ -84,7 +99,7 @@ final class PlayRun {
         if (hosts.isEmpty()) {
             return;
         }
-        play.hosts = hosts.stream().map(HostState::name).toList();
+        play.hosts = hosts;
         var parent = new Task(
                 root.own(),
                 imported.stream().map(keys -> Task.without(keys, "vars")).toList(),
@@ -92,21 +107,23 @@ final class PlayRun {
                 Map.of());
         boolean gathers = scope.findFlag("gather_facts")
                 .orElse(!expansion.files.findSetting("gathering").equals(Optional.of("explicit")));
-        hosts.forEach(host -> host.hasFacts |= gathers);
+
         var roles = reader.readRoles(root.find("roles"), parent, play.roleHandlers);
         // The listed roles precede those that they import.
         play.roles.addAll(0, roles.stream().map(PlayNode.RoleRun::role).toList());
-        hosts.forEach(this::loadPlayVariables);
         if (gathers) {
-            hosts.forEach(host -> gatherFacts(root, host));
+            requestFacts(hosts);
         }
+        hosts.forEach(this::loadPlayVariables);
         // Ansible reads the sections in this order, which decides the precedence among imported roles.
         var before = reader.readTasks(root.find("pre_tasks"), parent);
         var after = reader.readTasks(root.find("post_tasks"), parent);
         var tasks = new ArrayList<PlayNode>(roles);
         tasks.addAll(reader.readTasks(root.find("tasks"), parent));
         PlayReader.addHandlers(reader.readTasks(root.find("handlers"), parent), play.ownHandlers);
-        var sizes = scope.findKeyword("serial").map(CommandModules::splitList).orElse(List.of());
+        var sizes = stages.evaluate(root, () -> scope.findKeyword("serial"))
+                .map(CommandModules::splitList)
+                .orElse(List.of());
         int roleCount = play.roles.size();
         int handlerCount = play.includedHandlers.size();
         for (int from = 0, number = 0; from < hosts.size(); number++) {
@@ -115,12 +132,17 @@ final class PlayRun {
                     : parseBatchSize(sizes.get(Math.min(number, sizes.size() - 1)), hosts.size());
             var batch = hosts.subList(from, Math.min(hosts.size(), from + size));
             from += size;
-            play.batch = batch.stream().map(HostState::name).toList();
+            play.batch = batch;
+            if (gathers) {
+
+                batch.forEach(host -> setFactUser(root, host));
+            }
             expansion.writer.beginBatch(
                     sizes.isEmpty()
                             ? pattern
                             : new HostPatternParser(_ -> {})
-                                    .parseArgument(String.join(",", play.batch))
+                                    .parseArgument(
+                                            batch.stream().map(HostState::name).collect(Collectors.joining(",")))
                                     .orElseThrow(),
                     sizes.isEmpty() ? OptionalInt.empty() : OptionalInt.of(size),
                     play.keys.position());
@@ -131,32 +153,27 @@ final class PlayRun {
                     .subList(handlerCount, play.includedHandlers.size())
                     .clear();
         }
+        hosts.forEach(HostState::finishPlay);
     }
 
     /** Expands a role that a runbook includes. Its handlers run at its end. */
     void runRole(List<HostState> hosts, MappingEntry call) {
-        play.hosts = hosts.stream().map(HostState::name).toList();
+        play.hosts = hosts;
         play.batch = play.hosts;
-        hosts.forEach(host -> host.hasFacts = true);
+        requestFacts(hosts);
         runSections(
                 hosts,
                 List.of(
                         List.of(new PlayNode.Single(
                                 root.createChild(new Mapping(call.key().position(), List.of(call))))),
                         List.of()));
+        hosts.forEach(HostState::finishPlay);
     }
 
     private void runSections(List<HostState> batch, List<List<PlayNode>> sections) {
-        var active = new LinkedHashMap<HostState, Condition>();
-        batch.forEach(host -> active.put(host, Condition.ALWAYS));
         for (var section : sections) {
-            run(section, active);
-            flushHandlers(active);
-        }
-        for (var host : batch) {
-            Stream.of(host.playVariables, host.topics, host.notifications, host.executions, host.finishedRoles)
-                    .forEach(Map::clear);
-            host.exits.clear();
+            run(section, batch);
+            flushHandlers(batch);
         }
     }
 
@@ -180,71 +197,183 @@ final class PlayRun {
     }
 
     private void loadPlayVariables(HostState host) {
-        var files = expansion.files;
         for (var entry : Task.listItems(root.find("vars_files"))) {
-            expansion.reportFailures(entry, () -> {
-                var scope = new TaskScope(expansion, play, root, host, Map.of());
-                var names = Task.listItems(Optional.of(entry)).stream()
-                        .map(scope::evaluateText)
-                        .toList();
-                var path = names.stream()
-                        .flatMap(name -> files.find("vars", name, root, play).stream())
-                        .findFirst()
-                        .orElseGet(() -> files.locate("vars", names.getLast(), root, play));
-                host.playVariables.putAll(files.readVariables(List.of(path)));
-            });
+            expansion.reportFailures(
+                    entry, () -> host.playVariables.putAll(stages.evaluate(root, () -> readVariableFile(entry, host))));
         }
     }
 
-    private void gatherFacts(Task task, HostState host) {
-        host.hasFacts = true;
-        expansion.reportFailures(
-                task.own(),
-                () -> host.factUser =
-                        new TaskUser(new TaskScope(expansion, play, task, host, Map.of())).findOtherUser());
+    private Map<String, Object> readVariableFile(YamlValue entry, HostState host) {
+        var files = expansion.files;
+        var names = Task.listItems(Optional.of(entry)).stream()
+                .map(createScope(root, host)::evaluateText)
+                .toList();
+        var path = names.stream()
+                .flatMap(name -> files.find("vars", name, root, play).stream())
+                .findFirst()
+                .orElseGet(() -> files.locate("vars", names.getLast(), root, play));
+        return files.readVariables(List.of(path));
     }
 
-    private void run(List<PlayNode> nodes, Map<HostState, Condition> active) {
-        for (var node : active.isEmpty() ? List.<PlayNode>of() : nodes) {
+    private TaskScope createScope(Task task, HostState host) {
+        return new TaskScope(expansion, play, task, host, Map.of());
+    }
+
+    private void requestFacts(List<HostState> hosts) {
+        var gathering = expansion.reads.requestFacts(
+                hosts.stream().map(state -> state.host).toList(),
+                new Progress.Boundary(play.keys.position(), "the play gathers facts"));
+        hosts.forEach(state -> state.facts = Optional.of(() -> gathering.getFacts(state.host)));
+    }
+
+    private void setFactUser(Task task, HostState host) {
+        expansion.reportFailures(
+                task.own(),
+                () -> host.factUser = stages.evaluate(task, new TaskUser(createScope(task, host))::findOtherUser));
+    }
+
+    private static List<HostState> listActive(List<HostState> hosts) {
+        return hosts.stream().filter(HostState::isActive).toList();
+    }
+
+    private void run(List<PlayNode> nodes, List<HostState> hosts) {
+        for (var node : nodes) {
+            var active = listActive(hosts);
+            if (active.isEmpty()) {
+                return;
+            }
             switch (node) {
-                case PlayNode.Single(var task) -> expansion.reportFailures(task.own(), () -> runTask(task, active));
+                case PlayNode.Single(var task) ->
+                    expansion.reportFailures(task.own(), () -> runTask(task, active, Map.of()));
                 case PlayNode.Block block -> runBlock(block, active);
                 case PlayNode.RoleRun role -> runRole(role, active);
             }
         }
     }
 
-    private void runRole(PlayNode.RoleRun node, Map<HostState, Condition> active) {
-        run(node.dependencies(), active);
-        run(node.tasks(), active);
-        var identity = node.role().identity();
-        active.forEach((host, condition) -> Condition.anyOf(host.executions.getOrDefault(identity, List.of()))
-                .map(condition::and)
-                .ifPresent(host.finishedRoles.computeIfAbsent(identity, _ -> new ArrayList<>())::add));
-    }
-
-    /** A failure that no block rescues rolls the run back, so {@code always} then has nothing left to do. */
-    private void runBlock(PlayNode.Block block, Map<HostState, Condition> active) {
-        int depth = block.rescue().isEmpty() ? 0 : 1;
-        rescueDepth += depth;
-        var failed = collectFailures(block.tasks(), active);
-        rescueDepth -= depth;
-        var unrescued = depth == 0 ? failed : collectFailures(block.rescue(), failed);
-        run(block.always(), active);
-        unrescued.forEach((host, condition) -> host.failures.add(condition));
-    }
-
-    private Map<HostState, Condition> collectFailures(List<PlayNode> nodes, Map<HostState, Condition> active) {
-        var earlier = new HashMap<HostState, Integer>();
-        active.keySet().forEach(host -> earlier.put(host, host.failures.size()));
-        run(nodes, active);
-        var failed = new LinkedHashMap<HostState, Condition>();
-        for (var host : active.keySet()) {
-            var added = host.failures.subList(earlier.getOrDefault(host, 0), host.failures.size());
-            Condition.anyOf(added).ifPresent(condition -> failed.put(host, condition));
-            added.clear();
+    /** Runs nodes that a forecast cannot be sure about, given the unknown value for each affected host. */
+    private void runInDoubt(Map<HostState, Optional<String>> hosts, Consumer<List<HostState>> work) {
+        var certain =
+                hosts.keySet().stream().filter(host -> host.doubt.isEmpty()).toList();
+        certain.forEach(host -> host.doubt = hosts.getOrDefault(host, Optional.empty()));
+        try {
+            work.accept(List.copyOf(hosts.keySet()));
+        } finally {
+            certain.forEach(host -> host.doubt = Optional.empty());
         }
-        return failed;
+    }
+
+    private void runRole(PlayNode.RoleRun node, List<HostState> hosts) {
+        run(node.dependencies(), hosts);
+        run(node.tasks(), hosts);
+        var identity = node.role().identity();
+        for (var host : listActive(hosts)) {
+            if (host.startedRoles.contains(identity)) {
+                host.finishedRoles.add(identity);
+            }
+        }
+    }
+
+    /** A block with {@code always} has its own stages, so that a rollback can pause at the start of the block. */
+    private void runBlock(PlayNode.Block block, List<HostState> hosts) {
+        if (block.always().isEmpty() || alwaysFloor.isPresent()) {
+            runWithRescue(block, hosts);
+            runAlways(block, hosts);
+            return;
+        }
+        var end = new Progress.Boundary(block.position(), "a block with `always` ends");
+        int floor = stages.enterBlock(new Progress.Boundary(block.position(), "a block with `always` begins"));
+        try {
+            runWithRescue(block, hosts);
+            stages.end(end);
+        } catch (Stages.RunFailedException e) {
+            stages.discardPendingSteps();
+            stages.beginCleanup(floor);
+        } finally {
+            stages.leaveBlock();
+        }
+        alwaysFloor = OptionalInt.of(floor);
+        try {
+            runAlways(block, hosts);
+        } finally {
+            alwaysFloor = OptionalInt.empty();
+        }
+        if (stages.isCleanup()) {
+            stages.end(end);
+            throw new Stages.RunFailedException();
+        }
+    }
+
+    private void runWithRescue(PlayNode.Block block, List<HostState> hosts) {
+        if (block.rescue().isEmpty()) {
+            run(block.tasks(), hosts);
+            return;
+        }
+        var certain =
+                hosts.stream().filter(host -> host.possibleFailure.isEmpty()).toList();
+        hosts.forEach(host -> host.rescueDepth++);
+        try {
+            run(block.tasks(), hosts);
+        } finally {
+            hosts.forEach(host -> host.rescueDepth--);
+        }
+        var rescued = new LinkedHashMap<HostState, Optional<String>>();
+        for (var host : hosts) {
+            if (host.failures.poll() != null || host.possibleFailure.isPresent()) {
+                rescued.put(host, host.possibleFailure);
+            }
+        }
+        certain.forEach(host -> host.possibleFailure = Optional.empty());
+        var failedTwice =
+                hosts.stream().filter(host -> !host.failures.isEmpty()).toList();
+        runInDoubt(rescued, failed -> run(block.rescue(), failed));
+        failUnrescuedHosts(failedTwice, block.position());
+    }
+
+    /** Runs the {@code always} section, also on the hosts that have failed. Those hosts stay failed. */
+    private void runAlways(PlayNode.Block block, List<HostState> hosts) {
+        var earlier = new HashMap<HostState, List<Problem>>();
+        for (var host : hosts) {
+            earlier.put(host, List.copyOf(host.failures));
+            host.failures.clear();
+        }
+        run(block.always(), hosts);
+        earlier.forEach((host, failures) -> {
+            if (host.failures.isEmpty()) {
+                host.failures.addAll(failures);
+            }
+        });
+    }
+
+    /** Fails the run if one of the hosts, which share the failure of another host, has no {@code rescue} section ahead. */
+    private void failUnrescuedHosts(List<HostState> hosts, SourcePosition position) {
+        for (var host : hosts) {
+            if (host.rescueDepth > 0) {
+                continue;
+            }
+            var cause = host.failures.getFirst();
+            var problem = cause.withHint("as in Ansible, `run_once` and `any_errors_fatal` also fail " + host.name()
+                    + ", and no `rescue` section handles that failure");
+            // The other hosts have handled the failure, so their tasks must run even in the first stage.
+            stages.end(new Progress.Boundary(position, "a host fails"));
+            expansion.hasEstimates |= stages.isForecast();
+            if (expansion.failRun(problem)) {
+                host.failures.clear();
+            }
+        }
+        stopAfterFailure(position);
+    }
+
+    /** Ends the play after a failure that nothing handles. In an {@code always} section, the other hosts continue. */
+    private void stopAfterFailure(SourcePosition position) {
+        if (stages.hasStarted() && stages.hasNewErrors()) {
+            throw new Stages.RunFailedException();
+        }
+        if (!stages.hasFailures() || stages.isCleanup()) {
+            return;
+        }
+        stages.end(new Progress.Boundary(position, "the next task fails"));
+        stages.beginCleanup(alwaysFloor.orElseThrow(Stages.RunFailedException::new));
     }
 
     private boolean isSelectedByTags(Task task, TaskScope scope) {
@@ -264,136 +393,255 @@ final class PlayRun {
                                 || (wanted.contains("tagged") && !tags.isEmpty())));
     }
 
-    private void runTask(Task task, Map<HostState, Condition> reached) {
-        var active = new LinkedHashMap<HostState, Condition>();
+    /** Runs a task, or a handler with the notification of each host. */
+    private void runTask(Task task, List<HostState> reached, Map<HostState, Trigger> notifications) {
         // Ansible skips the tasks of a completed role one by one, so a role that it imports runs again.
         var once = task.findRole()
                 .filter(role -> !role.allowsDuplicates() && !isInHandler)
                 .map(Role::identity);
-        reached.forEach((host, condition) -> host.requireActive(condition)
-                .flatMap(holds -> HostState.exclude(
-                        holds, once.map(host.finishedRoles::get).orElse(List.of())))
-                .ifPresent(holds -> active.put(host, holds)));
-        if (active.isEmpty()) {
+        var hosts = reached.stream()
+                .filter(host -> once.filter(host.finishedRoles::contains).isEmpty())
+                .toList();
+        if (hosts.isEmpty()) {
             return;
         }
-        var first = active.firstEntry().getKey();
-        var scope = new TaskScope(expansion, play, task, first, Map.of());
-        if (!isSelectedByTags(task, scope)) {
+        var scope = createScope(task, hosts.getFirst());
+        if (!stages.evaluate(task, () -> isSelectedByTags(task, scope))) {
             return;
         }
-        boolean runsOnce =
-                scope.findFlag("run_once").orElse(false) && !task.getModule().startsWith("include_");
-        if (runsOnce && active.size() > 1 && !active.firstEntry().getValue().isAlways()) {
-            expansion.reportFailures(task.own(), () -> {
-                throw Refusals.unsupported(
-                        "`run_once` on a task that the first host may not reach",
-                        "select the host with `when` instead");
-            });
+        boolean runsOnce = !task.getModule().equals("meta") && scope.mayHaveFlag("run_once", true);
+        if (runsOnce) {
+            hosts = selectFirstHost(task, hosts, notifications);
         }
-        var runs = new LinkedHashMap<HostState, TaskRun>();
-        active.forEach((host, condition) -> {
-            if (!runsOnce || runs.isEmpty()) {
-                var receivers = runsOnce ? active.keySet() : List.of(host);
-                var run = new TaskRun(expansion, play, task, host, receivers, rescueDepth > 0);
-                runs.put(host, run);
-                expansion.reportFailures(task.own(), () -> {
-                    run.run(condition);
-                    run.notifications.forEach((topic, conditions) -> notifyHandlers(topic, conditions, host, task));
-                });
+        var runs = new ArrayList<TaskRun>();
+        for (var host : hosts) {
+            runs.add(new TaskRun(
+                    expansion,
+                    play,
+                    task,
+                    host,
+                    notifications.getOrDefault(host, Trigger.ALWAYS),
+                    alwaysFloor.isPresent()));
+        }
+        runs.forEach(TaskRun::start);
+        try {
+            runItems(task, runs);
+        } finally {
+            // An `always` section can read the result of the task that has failed the run.
+            for (var run : runs) {
+                (runsOnce ? play.batch : List.of(run.state)).forEach(run::publish);
             }
-        });
-        expansion.writer.flush(task.getCall().key());
-        runMetaActions(task, runs);
+        }
+        recordFailures(task, runs, runsOnce);
+        for (var run : runs) {
+            run.listNotifications().forEach((topic, trigger) -> notifyHandlers(topic, trigger, run.state, task));
+        }
+        runSetup(task, runs, runsOnce);
+        runMetaActions(runs);
         runInclusions(task, runs);
     }
 
-    private void runMetaActions(Task task, Map<HostState, TaskRun> runs) {
-        var flushing = new LinkedHashMap<HostState, Condition>();
-        runs.forEach((host, run) -> run.metaActions.forEach((action, condition) -> {
-            switch (action) {
-                case "flush_handlers" -> flushing.put(host, condition);
-                case "end_host" -> host.exits.add(condition);
-                case "end_play" -> {
-                    var firstHost = runs.keySet().iterator().next();
-                    if (host.name().equals(firstHost.name())) {
-                        play.hosts.stream()
-                                .flatMap(name -> expansion.inventory.findHost(name).stream())
-                                .forEach(
-                                        other -> expansion.getState(other).exits.add(condition));
-                    }
+    /** Returns the host of a task with {@code run_once}. For a handler, that is the first host that has notified it. */
+    private List<HostState> selectFirstHost(Task task, List<HostState> hosts, Map<HostState, Trigger> notifications) {
+        for (var host : hosts.subList(0, hosts.size() - 1)) {
+            try {
+                if (!stages.evaluate(task, notifications.getOrDefault(host, Trigger.ALWAYS)::holds)) {
+                    continue;
                 }
-                case "setup" -> gatherFacts(task, host);
-                case "noop", "reset_connection", "clear_host_errors" -> {}
-                default -> throw Refusals.unsupported("`meta: " + action + "`", "use `when` to skip tasks or hosts");
+                expansion.hasEstimates |= host.findDoubt().isPresent();
+            } catch (MissingValueException e) {
+                expansion.hasEstimates = true;
             }
-        }));
-        flushHandlers(flushing);
+            return List.of(host);
+        }
+        return List.of(hosts.getLast());
     }
 
-    /** As in Ansible, hosts that include the same file with the same item run it together. */
-    private void runInclusions(Task task, Map<HostState, TaskRun> runs) {
-        var groups = new LinkedHashMap<List<Object>, Map<HostState, Condition>>();
-        var samples = new HashMap<List<Object>, TaskRun.Inclusion>();
-        runs.forEach((host, run) -> {
-            var occurrences = new HashMap<List<Object>, Integer>();
-            for (var inclusion : run.inclusions) {
-                List<Object> content = List.of(inclusion.arguments(), inclusion.loopVariables());
-                var key = List.of(content, occurrences.merge(content, 1, Integer::sum));
-                samples.putIfAbsent(key, inclusion);
-                groups.computeIfAbsent(key, _ -> new LinkedHashMap<>()).put(host, inclusion.condition());
+    /** Lets all hosts work through their items and attempts. The hosts that wait for a result share a stage. */
+    private void runItems(Task task, List<TaskRun> runs) {
+        while (true) {
+            runs.forEach(TaskRun::advance);
+            stopAfterFailure(task.own().position());
+            expansion.writer.flush();
+            var waiting = runs.stream()
+                    .filter(TaskRun::isWaiting)
+                    .map(run -> run.items.getLast())
+                    .toList();
+            if (waiting.isEmpty()) {
+                return;
             }
+            stages.end(task.createBoundary("has a result that decides how the play continues"));
+            pause(Collections.max(waiting.stream().map(ItemRun::pause).toList()));
+            waiting.forEach(ItemRun::resume);
+        }
+    }
+
+    private void pause(Duration duration) {
+        if (duration.isZero() || !stages.hasStarted()) {
+            return;
+        }
+        try {
+            expansion.reader.pause(duration);
+        } catch (InterruptedException e) {
+            throw new CancellationException("the run has been interrupted");
+        }
+    }
+
+    /** Sends the failed hosts to their {@code rescue} sections, as {@code StrategyBase} and the linear strategy do. */
+    private void recordFailures(Task task, List<TaskRun> runs, boolean runsOnce) {
+        var others = new ArrayList<>(play.batch);
+        others.removeIf(host -> host.hasLeftPlay);
+        boolean isFatal = runsOnce || runs.getFirst().createScope(Map.of()).mayHaveFlag("any_errors_fatal", true);
+        Optional<Problem> cause = Optional.empty();
+        for (var run : runs) {
+            var failure = run.findFailure();
+            if (failure.isPresent()) {
+                cause = failure;
+                others.remove(run.state);
+                run.state.failures.add(failure.get());
+                run.publishFailure();
+            }
+            run.findPossibleFailure()
+                    .ifPresent(subject -> (isFatal ? play.batch : List.of(run.state))
+                            .forEach(host -> host.recordPossibleFailure(subject)));
+        }
+        if (cause.isEmpty() || !isFatal || stages.isCleanup()) {
+            return;
+        }
+        for (var host : others) {
+            // Ansible fails the other hosts of a task with run_once twice, so they skip one rescue section
+            // (ansible#16937).
+            host.failures.addAll(Collections.nCopies(runsOnce ? 2 : 1, cause.get()));
+        }
+        failUnrescuedHosts(others, task.own().position());
+    }
+
+    private void runSetup(Task task, List<TaskRun> runs, boolean runsOnce) {
+        var sources = new LinkedHashMap<HostState, InventoryHost>();
+        for (var run : runs) {
+            for (var item : run.items) {
+                if (item.findOutcome().orElse(null) instanceof Outcome.Setup) {
+                    (runsOnce ? play.batch : List.of(run.state)).forEach(host -> sources.put(host, item.getTarget()));
+                }
+            }
+        }
+        if (sources.isEmpty()) {
+            return;
+        }
+        var boundary = task.createBoundary("gathers facts");
+        var gathering = expansion.reads.requestFacts(
+                sources.values().stream().distinct().toList(), boundary);
+        if (expansion.writer.hasPendingChanges()) {
+            stages.end(boundary);
+        }
+        sources.forEach((host, source) -> {
+            var facts = gathering.getFacts(source);
+            host.facts = Optional.of(() -> facts);
+            setFactUser(task, host);
         });
-        // All inclusions are read before the first runs, so their handlers and public variables already exist.
-        var loaded = new LinkedHashMap<List<Object>, List<PlayNode>>();
-        groups.forEach((key, hosts) -> expansion.reportFailures(task.getCall().key(), () -> {
-            var inclusion = Objects.requireNonNull(samples.get(key));
-            var arguments = new ModuleArguments(new HashMap<>(inclusion.arguments()), Set.of());
-            // The keywords of a dynamic include apply only to the include itself. Its children get those under `apply`.
-            var applied = Optional.ofNullable((YamlValue)
-                            FreeForm.parse(task.getCall().value(), false).get("apply"))
-                    .map(value -> Task.asMapping(value, "apply"))
-                    .orElse(new Mapping(task.own().position(), List.of()));
-            var parent = task.withParameters(Task.readVariables(task.find("vars")))
-                    .withParameters(inclusion.loopVariables())
-                    .withKeys(applied);
-            if (hosts.values().stream().noneMatch(Condition::isAlways)
-                    && ModuleArguments.parseBoolean(arguments.values().getOrDefault("public", false))
-                            .orElse(false)) {
-                expansion.report(
-                        Branches.createUnknownValueError("the result of its condition to make variables public"),
-                        task,
-                        "");
+    }
+
+    private void runMetaActions(List<TaskRun> runs) {
+        var flushing = new LinkedHashMap<HostState, Optional<String>>();
+        for (var run : runs) {
+            for (var item : run.items) {
+                if (!(item.findOutcome().orElse(null) instanceof Outcome.Meta(var action))) {
+                    continue;
+                }
+                switch (action) {
+                    case "flush_handlers" -> flushing.put(run.state, item.doubt());
+                    case "end_host" -> run.state.leavePlay(item.doubt());
+                    case "end_play" -> {
+                        // As in Ansible, the first host decides for all.
+                        if (run.equals(runs.getFirst())) {
+                            play.hosts.forEach(host -> host.leavePlay(item.doubt()));
+                        }
+                    }
+                    case "noop", "reset_connection", "clear_host_errors" -> {}
+                    default ->
+                        throw Refusals.unsupported("`meta: " + action + "`", "use `when` to skip tasks or hosts");
+                }
             }
-            loaded.put(
-                    key,
-                    task.getModule().equals("include_role")
-                            ? List.of(reader.readIncludedRole(arguments, parent, false))
-                            : reader.readTaskFile(arguments, task, parent));
-        }));
-        loaded.forEach((key, nodes) -> run(nodes, Objects.requireNonNull(groups.get(key))));
+        }
+        runInDoubt(flushing, this::flushHandlers);
+    }
+
+    /** The hosts that include the same file with the same item. As in Ansible, they run the file together. */
+    private record Inclusion(
+            Map<String, Object> arguments, Map<String, Object> loopVariables, Map<HostState, Optional<String>> hosts) {}
+
+    private void runInclusions(Task task, List<TaskRun> runs) {
+        var inclusions = new LinkedHashMap<List<Object>, Inclusion>();
+        for (var run : runs) {
+            var occurrences = new HashMap<List<Object>, Integer>();
+            for (var item : run.items) {
+                // A forecast cannot tell when a recursion that depends on a result ends.
+                boolean isEndless = item.doubt().isPresent()
+                        && openIncludes.contains(task.own().position());
+                if (!isEndless && item.findOutcome().orElse(null) instanceof Outcome.Include(var arguments)) {
+                    List<Object> content = List.of(arguments, item.hasUnknownItem() ? Map.of() : item.loopVariables);
+                    var key = List.of(content, occurrences.merge(content, 1, Integer::sum));
+                    inclusions
+                            .computeIfAbsent(
+                                    key,
+                                    _ -> new Inclusion(arguments, item.exportLoopVariables(), new LinkedHashMap<>()))
+                            .hosts()
+                            .put(run.state, item.doubt());
+                }
+            }
+        }
+        // All inclusions are read before the first runs, so their handlers and public variables already exist.
+        var loaded = new ArrayList<Runnable>();
+        for (var inclusion : inclusions.values()) {
+            expansion.reportFailures(task.getCall().key(), () -> {
+                var nodes = readInclusion(task, inclusion);
+                loaded.add(() -> runInDoubt(inclusion.hosts(), hosts -> run(nodes, hosts)));
+            });
+        }
+        openIncludes.push(task.own().position());
+        try {
+            loaded.forEach(Runnable::run);
+        } finally {
+            openIncludes.pop();
+        }
+    }
+
+    private List<PlayNode> readInclusion(Task task, Inclusion inclusion) {
+        var arguments = new ModuleArguments(new HashMap<>(inclusion.arguments()), Set.of());
+        // The keywords of a dynamic include apply only to the include itself. Its children get those under `apply`.
+        var applied = Optional.ofNullable((YamlValue)
+                        FreeForm.parse(task.getCall().value(), false).get("apply"))
+                .map(value -> Task.asMapping(value, "apply"))
+                .orElse(new Mapping(task.own().position(), List.of()));
+        var parent = task.withParameters(Task.readVariables(task.find("vars")))
+                .withParameters(inclusion.loopVariables())
+                .withKeys(applied);
+        expansion.hasEstimates |= arguments.values().containsKey("public")
+                && inclusion.hosts().values().stream().anyMatch(Optional::isPresent);
+        return task.getModule().equals("include_role")
+                ? List.of(reader.readIncludedRole(arguments, parent, false))
+                : reader.readTaskFile(arguments, task, parent);
     }
 
     /** As in Ansible, a task notifies the handlers that exist at the next flush, and a handler those that exist now. */
-    private void notifyHandlers(String topic, List<Condition> conditions, HostState host, Task notifier) {
-        if (findHandlers(topic, host).isEmpty()) {
+    private void notifyHandlers(String topic, Trigger trigger, HostState host, Task notifier) {
+        // A role that the forecast could not read may define the handler.
+        if (findHandlers(topic, host).isEmpty() && !expansion.mayUseAnyHost) {
             throw Refusals.create(
                             "unknown-handler",
                             "no handler has the name or the topic \"" + topic + "\"",
                             "define the handler, or correct the name")
                     .at(notifier.findInherited("notify").orElseThrow().position());
         }
-        host.topics.computeIfAbsent(topic, _ -> new ArrayList<>()).addAll(conditions);
+        host.topics.merge(topic, trigger, Trigger::or);
         if (isInHandler) {
             resolveTopics(host);
         }
     }
 
     private void resolveTopics(HostState host) {
-        host.topics.forEach((topic, conditions) -> findHandlers(topic, host)
-                .forEach(handler -> host.notifications
-                        .computeIfAbsent(handler, _ -> new ArrayList<>())
-                        .addAll(conditions)));
+        host.topics.forEach((topic, trigger) ->
+                findHandlers(topic, host).forEach(handler -> host.notifications.merge(handler, trigger, Trigger::or)));
         host.topics.clear();
     }
 
@@ -421,30 +669,34 @@ final class PlayRun {
     private static Optional<String> tryEvaluate(TaskScope scope, YamlValue name) {
         try {
             return Optional.of(scope.evaluateText(name));
-        } catch (JinjaException undefined) {
+        } catch (JinjaException | MissingValueException undefined) {
             // As in Ansible, such a handler can be notified only through its topics.
             return Optional.empty();
         }
     }
 
-    private void flushHandlers(Map<HostState, Condition> active) {
-        if (isInHandler) {
+    private void flushHandlers(List<HostState> hosts) {
+        if (isInHandler || hosts.isEmpty()) {
             return;
         }
         isInHandler = true;
-        active.keySet().forEach(this::resolveTopics);
-        for (var handler : play.listHandlers()) {
-            var notified = new LinkedHashMap<HostState, Condition>();
-            active.forEach((host, flushes) -> Condition.anyOf(host.notifications.getOrDefault(handler, List.of()))
-                    .ifPresent(condition -> {
-                        notified.put(host, flushes.and(condition));
-                        host.notifications.put(
-                                handler,
-                                new ArrayList<>(flushes.negate().map(condition::and).stream()
-                                        .toList()));
-                    }));
-            run(List.of(new PlayNode.Single(handler)), notified);
+        try {
+            listActive(hosts).forEach(this::resolveTopics);
+            for (var handler : play.listHandlers()) {
+                var notified = new LinkedHashMap<HostState, Trigger>();
+                for (var host : listActive(hosts)) {
+                    var trigger = host.notifications.remove(handler);
+                    if (trigger != null && !trigger.isNever()) {
+                        notified.put(host, trigger);
+                        // If the run skips this flush, the next flush runs the handler.
+                        host.doubt.ifPresent(subject -> host.notifications.put(handler, Trigger.unknown(subject)));
+                    }
+                }
+                expansion.reportFailures(
+                        handler.own(), () -> runTask(handler, List.copyOf(notified.keySet()), notified));
+            }
+        } finally {
+            isInHandler = false;
         }
-        isInHandler = false;
     }
 }

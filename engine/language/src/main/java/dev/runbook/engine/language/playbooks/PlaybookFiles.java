@@ -1,7 +1,6 @@
 package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
@@ -19,12 +18,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Finds and reads the files of a playbook by Ansible's search rules. Methods throw {@link JinjaException}. */
@@ -42,15 +46,29 @@ final class PlaybookFiles {
             "defaults.roles_path", ".*",
             "defaults.collections_path", ".*");
 
+    /** The destination of a step that may write any file. */
+    static final Path ANYWHERE = Path.of("/");
+
+    private static final String WRITTEN_FILE = "a file that an earlier task may write on the controller";
+
     final InvocationEnvironment environment;
+    private final Expansion expansion;
     private final Inventory inventory;
     private final Consumer<Problem> problems;
     private final Map<String, Scalar> settings;
     private final Map<Path, YamlValue> documents = new LinkedHashMap<>();
     private final Map<Path, JinjaTemplate> templates = new HashMap<>();
-    private Optional<SourcePosition> firstCommandOnController = Optional.empty();
+    private final Set<Path> sources = new LinkedHashSet<>();
 
-    PlaybookFiles(InvocationEnvironment environment, Inventory inventory, Consumer<Problem> problems) {
+    /** The reads of the current stage. */
+    private final Map<String, List<String>> answers = new HashMap<>();
+
+    /** The paths on the controller at or below which the earlier stages may have written. */
+    private final Set<Path> writtenPaths = new HashSet<>();
+
+    PlaybookFiles(
+            InvocationEnvironment environment, Inventory inventory, Consumer<Problem> problems, Expansion expansion) {
+        this.expansion = expansion;
         this.environment = environment;
         this.inventory = inventory;
         this.problems = problems;
@@ -72,7 +90,7 @@ final class PlaybookFiles {
 
     /** Returns the YAML files that have been read. */
     List<Path> listDocuments() {
-        return List.copyOf(documents.keySet());
+        return List.copyOf(sources);
     }
 
     private String formatPath(Path path) {
@@ -86,6 +104,7 @@ final class PlaybookFiles {
     }
 
     YamlValue read(Path path) {
+        sources.add(path.normalize());
         var origin = inventory.hosts().stream()
                 .findFirst()
                 .orElse(InventoryHost.IMPLICIT_LOCALHOST)
@@ -97,6 +116,15 @@ final class PlaybookFiles {
     }
 
     String readText(Path path) {
+        return readOnce("file " + path, () -> List.of(readTextNow(path))).getFirst();
+    }
+
+    /** Reads from the controller once in each stage, in a way that a resumed run can replay. */
+    List<String> readOnce(String key, Supplier<List<String>> source) {
+        return answers.computeIfAbsent(key, _ -> expansion.reader.readOnController(key, source));
+    }
+
+    private String readTextNow(Path path) {
         requireUnencrypted(path);
         return switch (TextFile.read(path, formatPath(path))) {
             case TextFile.UnreadableFile(var problem) ->
@@ -161,26 +189,29 @@ final class PlaybookFiles {
                 .toList();
     }
 
-    void recordCommandOnController(Task task) {
-        if (firstCommandOnController.isEmpty()) {
-            firstCommandOnController = Optional.of(task.own().position());
+    /** Forgets what has been read, because a stage with the given destinations on the controller is about to run. */
+    void recordStage(List<Path> destinations) {
+        writtenPaths.addAll(destinations);
+        if (!expansion.stages.isForecast()) {
+            answers.clear();
+            templates.keySet().removeIf(path -> isAffected(List.of(path), destinations));
+            documents.keySet().removeIf(path -> isAffected(List.of(path), destinations));
         }
     }
 
-    /** Refuses to read a file now if the command of an earlier task may still write it. */
-    void requireNoPendingCommand(String name, Task task) {
-        if (firstCommandOnController.isEmpty()) {
-            return;
+    private static boolean isAffected(List<Path> paths, Collection<Path> destinations) {
+        return paths.stream()
+                .anyMatch(path -> destinations.stream()
+                        .anyMatch(written -> path.startsWith(written) || written.startsWith(path)));
+    }
+
+    /** Throws a {@link MissingValueException} unless every earlier step that writes on the controller has run. */
+    void requireCurrentFiles() {
+        if (!expansion.writer.listPendingControllerPaths().isEmpty()) {
+            throw MissingValueException.pending(WRITTEN_FILE);
         }
-        var command = firstCommandOnController.get();
-        // A task is evaluated again for each host and item.
-        if (!command.equals(task.own().position())) {
-            throw Refusals.create(
-                    "run-time-value",
-                    "the plan would read \"" + name + "\" on the controller before the command at " + command.file()
-                            + ":" + command.line() + " has run there",
-                    "split the playbook into two runs at this task. If the command does not write the file, read the"
-                            + " file in a task above the command");
+        if (expansion.stages.isForecast() && !writtenPaths.isEmpty()) {
+            throw MissingValueException.unknown(WRITTEN_FILE);
         }
     }
 
@@ -190,18 +221,34 @@ final class PlaybookFiles {
             return Optional.empty();
         }
         var searchPath = listSearchPath(task, play);
-        // The files of the playbook and its roles are its sources, which are read before the run.
-        if (name.startsWith("~")
-                || (name.startsWith("/") && searchPath.stream().noneMatch(Path.of(name)::startsWith))) {
-            requireNoPendingCommand(name, task);
-        }
-        return searchPath.stream()
+        var candidates = searchPath.stream()
                 .flatMap(base -> Stream.of(base.resolve(subdirectory), base))
                 .map(base -> name.startsWith("~")
                         ? environment.resolvePath(name)
                         : base.resolve(name).normalize())
-                .filter(Files::exists)
+                .distinct()
+                .toList();
+        if (isAffected(candidates, expansion.writer.listPendingControllerPaths())) {
+            throw MissingValueException.pending(WRITTEN_FILE);
+        }
+        var found = readOnce(
+                        "find " + candidates,
+                        () -> candidates.stream()
+                                .filter(Files::exists)
+                                .limit(1)
+                                .map(Path::toString)
+                                .toList())
+                .stream()
+                .map(Path::of)
                 .findFirst();
+        if (expansion.stages.isForecast() && isAffected(candidates, writtenPaths)) {
+            // A run rarely changes the files of its own playbook, so a forecast shows their present content.
+            if (found.isEmpty() || searchPath.stream().noneMatch(found.get()::startsWith)) {
+                throw MissingValueException.unknown(WRITTEN_FILE);
+            }
+            expansion.hasEstimates = true;
+        }
+        return found;
     }
 
     Path locate(String subdirectory, String name, Task task, Play play) {

@@ -1,7 +1,6 @@
 package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
@@ -13,19 +12,17 @@ import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.StepWhenCondition;
-import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.expression.ParameterBindingResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Replaces a playbook, or the roles that a runbook includes, by ordinary steps. See docs/reference/playbooks.md. */
+/** Runs the plays of a playbook, or the roles that a runbook includes. See docs/reference/playbooks.md. */
 public final class Playbooks {
     /** The argument that makes every connection use sudo, because a task has {@code become}. */
     public static final RunbookLoadRequest.InputArgument ESCALATION =
@@ -35,31 +32,12 @@ public final class Playbooks {
 
     private final Expansion expansion;
 
-    private Playbooks(Expansion expansion) {
+    Playbooks(Expansion expansion) {
         this.expansion = expansion;
     }
 
-    /**
-     * Expands the Ansible content of a runbook that has been loaded from the given request.
-     *
-     * @return the runbook or all of its problems, or empty if the request must be loaded again with {@link #ESCALATION}
-     */
-    public static Optional<RunbookLoadResult> expand(
-            Catalog catalog,
-            RunbookLoadRequest request,
-            RunbookLoadResult.LoadedRunbook loaded,
-            HostReader reader,
-            RunIdentity run) {
-        try {
-            return Optional.of(
-                    new Playbooks(new Expansion(catalog, request, loaded, reader, run)).expand(request, loaded));
-        } catch (TaskUser.EscalationNeededException e) {
-            return Optional.empty();
-        }
-    }
+    void run(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
 
-    private RunbookLoadResult expand(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
-        var steps = expansion.writer.steps();
         expansion.problems.addAll(loaded.warnings());
         for (var step : loaded.runbook().steps()) {
             var content = AnsibleContent.of(step);
@@ -82,29 +60,17 @@ public final class Playbooks {
                                     runRole(step, call, loaded);
                                 }
                             }),
-                            () -> steps.add(step));
+                            () -> expansion.addStep(step));
         }
         if (!expansion.hasSelectedHosts()
-                && steps.isEmpty()
+                && !expansion.mayUseAnyHost
+                && expansion.writer.countSteps() == 0
                 && expansion.problems.stream().noneMatch(Problem::isError)) {
             expansion.problems.add(Problem.onCommandLine(
                     "no-hosts",
                     "no play of " + request.runbook() + " has any hosts",
                     "check `hosts`, the inventory and --limit"));
         }
-        var problems = List.copyOf(expansion.problems);
-        var files = new ArrayList<>(loaded.runbook().includedFiles());
-        files.addAll(expansion.files.listDocuments());
-        return problems.stream().anyMatch(Problem::isError)
-                ? new RunbookLoadResult.LoadFailure(problems, Optional.empty())
-                : new RunbookLoadResult.LoadedRunbook(
-                        loaded.runbook().withSteps(steps, files),
-                        loaded.inventory(),
-                        loaded.inputs(),
-                        loaded.limit(),
-                        loaded.tags(),
-                        loaded.unreachable(),
-                        problems);
     }
 
     private void runRole(Step step, MappingEntry call, RunbookLoadResult.LoadedRunbook loaded) {

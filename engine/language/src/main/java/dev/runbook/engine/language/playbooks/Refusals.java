@@ -23,4 +23,20 @@ final class Refusals {
         return create("wrong-type", expectation + ", not " + value.describe(), "")
                 .at(value.position());
     }
+
+    /** Returns whether Ansible would fail too. Nothing can ignore or rescue any other error, because it is our limit. */
+    static boolean isTaskFailure(JinjaException error) {
+        if (error.problem().isPresent()) {
+            return error.problem().get().code().equals("file-missing");
+        }
+        return error.kind() == JinjaException.Kind.UNDEFINED || error.kind() == JinjaException.Kind.INVALID;
+    }
+
+    /** Returns whether an error names a construct, rather than a value. */
+    static boolean isUnsupported(JinjaException error) {
+        return error.kind() == JinjaException.Kind.UNSUPPORTED
+                && error.problem()
+                        .map(problem -> problem.code().matches("ansible-construct|unknown-function"))
+                        .orElse(true);
+    }
 }

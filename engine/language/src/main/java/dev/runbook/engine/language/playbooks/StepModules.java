@@ -2,8 +2,10 @@ package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RenderedTemplate;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
@@ -12,6 +14,8 @@ import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.JinjaValue;
+import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.bind.ParameterSchema;
 import dev.runbook.engine.language.bind.ParameterSchemaFactory;
@@ -20,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +45,15 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         adaptPaths();
         var values = new HashMap<String, Object>();
         var fields = ParameterSchemaFactory.ofRecord(type.parameters()).fields();
+        var unknown = new LinkedHashSet<>(arguments.values().keySet());
+        fields.forEach(field -> unknown.remove(field.name()));
+        if (!unknown.isEmpty()) {
+            throw TaskScope.refuseArguments(unknown);
+        }
+        var destination = Optional.ofNullable(arguments
+                        .values()
+                        .getOrDefault("dest", arguments.values().get("path")))
+                .map(Object::toString);
         boolean isRemote = ModuleArguments.parseBoolean(arguments.values().getOrDefault("remote_src", false))
                 .orElse(false);
         for (var field : fields) {
@@ -56,7 +70,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                 values.put(field.name(), TaskEvaluator.readEnvironment(scope));
             }
         }
-        TaskScope.requireNoneLeft(arguments);
+
         var problems = new ArrayList<Problem>();
         var parameters = type.parameters()
                 .cast(new StepParameterBinder(scope.expansion.files.environment, problems::add)
@@ -82,16 +96,16 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                     "set `become: true` without `become_user` on the task, and set the `owner` and `group` of a file");
         }
 
-        return new Outcome.Change(type, parameters, arguments.flags());
+        return new Outcome.Change(type, parameters, arguments.flags(), destination);
     }
 
     /** Does what Ansible's file modules do with facts of the host: expands a tilde, and ignores labels without SELinux. */
     private void adaptPaths() {
-        var host = scope.expansion.getState(new TaskUser(scope).findHost());
+        var host = new TaskUser(scope).findHost();
         var labels = List.of("seuser", "serole", "setype", "selevel");
         if (!Collections.disjoint(arguments.values().keySet(), labels)
                 && Map.of("status", "disabled")
-                        .equals(scope.expansion.getFacts(host, scope.play).get("selinux"))) {
+                        .equals(scope.expansion.reads.getStableFacts(host).get("selinux"))) {
             arguments.values().keySet().removeAll(labels);
         }
         for (var name : List.of("path", "dest")) {
@@ -99,7 +113,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                     && path.startsWith("~/")
                     && !scope.task.getModule().equals("fetch")
                     && new TaskUser(scope).findOtherUser().isEmpty()
-                    && scope.expansion.getFacts(host, scope.play).get("env") instanceof Map<?, ?> environment) {
+                    && scope.expansion.reads.getStableFacts(host).get("env") instanceof Map<?, ?> environment) {
                 arguments.put(name, environment.get("HOME") + path.substring(1));
             }
         }
@@ -121,18 +135,27 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         var action = (RunCommandAction) ((StepPlan.PlannedActions) type.plan(parameters, context))
                 .actions()
                 .getFirst();
-        var result = Outcome.Command.RESULT;
-        var fields = Map.of(
-                "status",
-                "(%1$s.code if %1$s.code >= 100 else -1)".formatted(result),
-                "content",
-                result + ".stdout",
-                "json",
-                "(%1$s.stdout | from_json if (%1$s.stdout | trim)[:1] in ['{', '['] else undef())".formatted(result),
-                "failed",
-                "(" + result + ".code not in " + action.options().orElseThrow().okCodes() + ")");
-        var preview = action.isObservation() ? Outcome.Preview.declaredBy(scope) : Outcome.Preview.NEVER;
-        return new Outcome.Command(action, preview, false, fields, Map.of(), Optional.empty());
+        return new Outcome.Command(action, Outcome.Purpose.REQUEST, StepModules::describeResponse);
+    }
+
+    private static Map<String, Object> describeResponse(CommandResult response) {
+        var fields = new HashMap<String, Object>();
+        // A smaller number is the exit status of curl.
+        fields.put("status", response.code() >= 100 ? response.code() : -1L);
+        fields.put("content", response.stdout());
+
+        var body = response.stdout().strip();
+        if (body.startsWith("{") || body.startsWith("[")) {
+            try {
+                fields.put("json", Values.parseJson(body));
+            } catch (JinjaException e) {
+                // As in Ansible, a body that is not JSON leaves the field undefined.
+                if (e.kind() != JinjaException.Kind.INVALID) {
+                    throw e;
+                }
+            }
+        }
+        return fields;
     }
 
     private Object readFile(ParameterSchema.ParameterField field, String name) {
@@ -143,13 +166,19 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
             return path + (name.endsWith("/") ? "/" : "");
         }
         var variables = scope.with(Map.of("template_path", name, "template_fullpath", path.toString()));
-        return new RenderedTemplate(
-                String.valueOf(path.getFileName()),
-                TaskScope.requireNoPartialResult(files.readTemplate(path).render(variables::lookUp)));
+        var template = files.readTemplate(path);
+        try {
+            return new RenderedTemplate(
+                    String.valueOf(path.getFileName()),
+                    variables.protect(TaskScope.requireNoPartialResult(template.render(variables::lookUp))));
+        } catch (MissingValueException e) {
+            SupportCheck.checkTemplate(template, /* checksBranches= */ false);
+            throw e;
+        }
     }
 
     /** Converts a value as Ansible's argument validation does. */
-    private static Object coerce(Object value, ParameterSchema shape) {
+    private Object coerce(Object value, ParameterSchema shape) {
         return switch (shape) {
             case ParameterSchema.OptionalSchema(var inner) -> coerce(value, inner);
             case ParameterSchema.BooleanSchema _ ->
@@ -160,7 +189,17 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
             case ParameterSchema.ListSchema(var item, var _) ->
                 (value instanceof List<?> items ? items : CommandModules.splitList(value))
                         .stream().map(each -> coerce(each, item)).toList();
+            case ParameterSchema.SecretTextSchema _ when scope.hasReadPrivateValue() -> protect(value);
+            case ParameterSchema.MapSchema(var item)
+            when value instanceof Map<?, ?> map && scope.hasReadPrivateValue() ->
+                LazyMap.transform(map, each -> coerce(each, item));
             case ParameterSchema _ -> value;
         };
+    }
+
+    private Object protect(Object value) {
+        return value instanceof JinjaValue.Secret(var text, var plain)
+                ? new JinjaValue.Secret(scope.protect(text), plain)
+                : new JinjaValue.Secret(scope.protect(SecretText.of(Values.toText(value))), () -> value);
     }
 }

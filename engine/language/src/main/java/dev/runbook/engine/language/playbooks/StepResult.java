@@ -31,7 +31,13 @@ public record StepResult(Status status, String message, Optional<CommandResult> 
      */
     public record Key(int step, String host) {}
 
+    static final StepResult NOT_RUN = new StepResult(Status.SKIPPED, "", Optional.empty(), Map.of());
+
     public StepResult {
         outputs = Map.copyOf(outputs);
+    }
+
+    static StepResult ofRead(CommandResult output) {
+        return new StepResult(Status.UNCHANGED, "", Optional.of(output), Map.of());
     }
 }

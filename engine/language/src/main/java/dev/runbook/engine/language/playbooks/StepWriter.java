@@ -10,6 +10,7 @@ import dev.runbook.engine.language.StepWhenCondition.TaskCondition.HostTask;
 import dev.runbook.engine.language.bind.StepInvocation;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import dev.runbook.engine.language.inventory.pattern.HostPatternParser;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,20 +20,35 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Collects what each host does for a task, and joins the work of different hosts into common steps. */
 final class StepWriter {
     /** The part of a step that all of its hosts share. */
-    record Kind(
-            StepType<?> type, Optional<String> delegate, boolean continuesAfterFailure, Optional<Duration> timeout) {}
+    record Kind(StepType<?> type, Optional<String> delegate, boolean isJudged, Optional<Duration> timeout) {}
 
-    /** One step on one host. */
-    record Entry(Kind kind, String name, Record parameters, HostTask task) {}
+    /**
+     * What a later read could observe of a step.
+     *
+     * @param controllerPath the path on the controller at or below which the step may write
+     */
+    record Effects(boolean affectsReads, Optional<Path> controllerPath) {
+        static final Effects NONE = new Effects(false, Optional.empty());
+    }
 
-    private final List<Step> steps = new ArrayList<>();
-    private final Map<String, List<Entry>> pending = new LinkedHashMap<>();
+    /** One step on one host. {@code key} is the name of the module in the source. */
+    record Entry(
+            HostStep part, Kind kind, String name, Scalar key, Record parameters, HostTask task, Effects effects) {}
+
+    /** A step that has not been handed to the engine yet. */
+    record Written(Step step, List<HostStep> parts, boolean isJudged, List<Effects> effects) {}
+
+    private final List<Written> steps = new ArrayList<>();
+
+    /** The entries of the current task, by host. */
+    private final Map<String, List<Entry>> entries = new LinkedHashMap<>();
+
     private int nextIndex;
-    private OptionalInt insertion = OptionalInt.empty();
 
     /** The step of the runbook that is being expanded, with the hosts and blocks of the current batch. */
     private Step template;
@@ -40,10 +56,6 @@ final class StepWriter {
     StepWriter(Step first, int nextIndex) {
         this.template = first;
         this.nextIndex = nextIndex;
-    }
-
-    List<Step> steps() {
-        return steps;
     }
 
     void setTemplate(Step step) {
@@ -59,43 +71,84 @@ final class StepWriter {
                 template.name(),
                 hosts,
                 blocks,
-                new Kind(ActionStep.CHECK, Optional.empty(), false, Optional.empty()),
+                new Kind(ActionStep.MESSAGE, Optional.empty(), false, Optional.empty()),
                 Map.of(),
                 template.call());
     }
 
-    void add(String host, Entry entry) {
-        var entries = pending.computeIfAbsent(host, _ -> new ArrayList<>());
-        entries.add(insertion.orElse(entries.size()), entry);
-        insertion = OptionalInt.empty();
+    /** Adds a step of a runbook as it is. */
+    void add(Step step) {
+        steps.add(new Written(step, List.of(), false, List.of(new Effects(true, Optional.empty()))));
     }
 
-    /** Returns the number of entries that a host has for the current task. */
-    int count(String host) {
-        return pending.getOrDefault(host, List.of()).size();
+    void add(Entry entry) {
+        entries.computeIfAbsent(entry.part().host, _ -> new ArrayList<>()).add(entry);
     }
 
-    /** Puts the next entry at an earlier position among the entries of its host. */
-    void insertAt(int position) {
-        insertion = OptionalInt.of(position);
-    }
-
-    /** Turns the collected entries into steps at the position of {@code key}. Each host keeps its order. */
-    void flush(Scalar key) {
-        while (!pending.isEmpty()) {
-            var first = pending.values().iterator().next().getFirst();
+    /** Turns the collected entries into steps. Each host keeps its order. */
+    void flush() {
+        while (!entries.isEmpty()) {
+            var first = entries.values().iterator().next().getFirst();
             var tasks = new HashMap<String, HostTask>();
             var parameters = new HashMap<String, Record>();
-            pending.forEach((host, entries) -> {
-                if (entries.getFirst().kind().equals(first.kind())) {
-                    tasks.put(host, entries.getFirst().task());
-                    parameters.put(host, entries.removeFirst().parameters());
+            var parts = new ArrayList<HostStep>();
+            var effects = new ArrayList<Effects>();
+            for (var queue : entries.values()) {
+                if (queue.getFirst().kind().equals(first.kind())) {
+                    var entry = queue.removeFirst();
+                    tasks.put(entry.part().host, entry.task());
+                    parameters.put(entry.part().host, entry.parameters());
+                    parts.add(entry.part());
+                    effects.add(entry.effects());
                 }
-            });
-            pending.values().removeIf(List::isEmpty);
-            var call = StepInvocation.ofValues(first.kind().type(), parameters, key);
-            steps.add(createStep(first.name(), template.hosts(), template.blocks(), first.kind(), tasks, call));
+            }
+            entries.values().removeIf(List::isEmpty);
+            var call = StepInvocation.ofValues(first.kind().type(), parameters, first.key());
+            var step = createStep(first.name(), template.hosts(), template.blocks(), first.kind(), tasks, call);
+            parts.forEach(part -> part.assignTo(step.index()));
+            steps.add(new Written(step, parts, first.kind().isJudged(), effects));
         }
+    }
+
+    /** Drops the entries of a task that has failed on another host. */
+    void discardEntries() {
+        for (var queue : entries.values()) {
+            queue.forEach(entry -> entry.part().finish(Optional.of(StepResult.NOT_RUN)));
+        }
+        entries.clear();
+    }
+
+    int countSteps() {
+        return steps.size();
+    }
+
+    /** Removes and returns the oldest steps. */
+    List<Written> take(int count) {
+        var taken = List.copyOf(steps.subList(0, count));
+        steps.subList(0, count).clear();
+        return taken;
+    }
+
+    /** Returns whether a read must wait for the steps of earlier tasks. A step on any host can affect any other host. */
+    boolean hasPendingChanges() {
+        return streamEffects().anyMatch(Effects::affectsReads);
+    }
+
+    /** Returns whether a read must wait for earlier tasks, or for the host's earlier items of the current task. */
+    boolean hasPendingChanges(String host) {
+        return hasPendingChanges()
+                || entries.getOrDefault(host, List.of()).stream()
+                        .anyMatch(entry -> entry.effects().affectsReads());
+    }
+
+    List<Path> listPendingControllerPaths() {
+        return streamEffects()
+                .flatMap(effects -> effects.controllerPath().stream())
+                .toList();
+    }
+
+    private Stream<Effects> streamEffects() {
+        return steps.stream().flatMap(step -> step.effects().stream());
     }
 
     private Step createStep(
@@ -116,7 +169,7 @@ final class StepWriter {
                 false,
                 false,
                 Set.of("always"),
-                kind.continuesAfterFailure() ? Step.FailurePolicy.CONTINUE : template.onFailure(),
+                template.onFailure(),
                 template.suppressions(),
                 call,
                 blocks,

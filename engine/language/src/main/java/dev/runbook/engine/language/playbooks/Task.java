@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -152,5 +153,43 @@ record Task(Mapping own, List<Mapping> parents, List<Role> roles, Map<String, Ob
                                 .findFirst()
                                 .orElse("task")
                                 .replaceFirst(".*\\.", ""));
+    }
+
+    Progress.Boundary createBoundary(String predicate) {
+        return new Progress.Boundary(own.position(), "task \"" + describe() + "\" " + predicate);
+    }
+
+    /** Returns the conditions under {@code when}, from the play down to this task. */
+    List<YamlValue> listConditions() {
+        return listInherited("when").stream()
+                .flatMap(value -> listItems(Optional.of(value)).stream())
+                .toList();
+    }
+
+    /** Returns the value of a keyword such as {@code changed_when}, if it is written as true or false. */
+    Optional<Boolean> findConstantCondition(String keyword) {
+        var conditions = listItems(find(keyword));
+        if (conditions.size() != 1 || !(conditions.getFirst() instanceof Scalar scalar)) {
+            return Optional.empty();
+        }
+        return switch (String.valueOf(scalar.toJavaValue())) {
+            case "true", "True" -> Optional.of(true);
+            case "false", "False" -> Optional.of(false);
+            default -> Optional.empty();
+        };
+    }
+
+    String quoteCondition(String keyword) {
+        return find(keyword).stream()
+                .flatMap(YamlValue::streamScalars)
+                .map(scalar -> scalar.text().strip().replaceAll("\\s+", " "))
+                .collect(Collectors.joining(" and ", "`", "`"));
+    }
+
+    /** Returns the names that a {@code set_fact} task assigns, as written. */
+    Set<String> listFactNames() {
+        return getModule().equals("set_fact")
+                ? FreeForm.parse(getCall().value(), false).keySet()
+                : Set.of();
     }
 }

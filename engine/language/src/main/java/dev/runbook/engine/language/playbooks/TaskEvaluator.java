@@ -1,7 +1,6 @@
 package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.action.CommandOptions;
-import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.text.SpellingSuggester;
@@ -12,8 +11,8 @@ import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
 import dev.runbook.engine.jinja.JinjaValue;
+import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
-import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Works out what a task does for one item on one host. It changes no state, so that {@link Branches} can repeat it. */
+/** Works out what a task does for one item on one host. It changes no state, so that {@link Stages#evaluate} can repeat it. */
 record TaskEvaluator(TaskScope scope) {
     /** The keywords whose effect a run cannot reproduce, with the values that have no effect. */
     private static final Map<String, String> REFUSED_KEYWORDS = Map.of(
@@ -44,6 +43,9 @@ record TaskEvaluator(TaskScope scope) {
             set_fact assert debug fail include_tasks include_role include_vars import_tasks import_role meta setup \
             command shell raw stat slurp find package_facts service_facts getent""".split(" ", -1));
 
+    private static final int DEFAULT_RETRIES = 3;
+    private static final Duration DEFAULT_DELAY = Duration.ofSeconds(5);
+
     static final Pattern CONNECTION_VARIABLE = Pattern.compile("ansible_(connection|shell_(type|executable)"
             + "|(ssh_)?(host|port|user|pass(word)?|private_key\\w*|host_key_checking)|ssh_(\\w*args|executable)"
             + "|(become|sudo)_(method|exe|flags|pass(word)?)|sudo_user)");
@@ -52,19 +54,22 @@ record TaskEvaluator(TaskScope scope) {
      * The outcome of a task, with the keywords that apply to it.
      *
      * @param notifications the names and topics of handlers
+     * @param retries the number of attempts that may follow the first
+     * @param isSafeInCheckMode whether the task has {@code check_mode: false}
      */
     record Evaluation(
             Outcome outcome,
             Optional<InventoryHost> delegate,
             boolean ignoresErrors,
             List<String> notifications,
-            Optional<Duration> timeout) {}
+            Optional<Duration> timeout,
+            int retries,
+            Duration delay,
+            boolean isSafeInCheckMode) {}
 
     Evaluation evaluate() {
         var task = scope.task;
-        if (!scope.holds(task.listInherited("when"))) {
-            return new Evaluation(new Outcome.Skipped(), Optional.empty(), false, List.of(), Optional.empty());
-        }
+
         try {
             checkKeywords();
             var outcome = evaluateModule(task.getModule());
@@ -75,17 +80,27 @@ record TaskEvaluator(TaskScope scope) {
                     outcome,
                     findDelegate(scope),
                     scope.findFlag("ignore_errors").orElse(false),
-                    scope.findKeyword("notify").stream()
-                            .flatMap(value -> (value instanceof List<?> names ? names : List.of(value)).stream())
-                            .map(Values::toText)
-                            .toList(),
-                    findTimeout(scope));
+                    listTopics(),
+                    findTimeout(scope),
+                    findNumber(scope, "retries").orElse(task.find("until").isPresent() ? DEFAULT_RETRIES : 0),
+                    task.find("delay")
+                            .flatMap(value -> evaluateSeconds(scope, value, "delay"))
+                            .orElse(DEFAULT_DELAY),
+                    !scope.findFlag("check_mode").orElse(true));
         } catch (IllegalArgumentException e) {
             throw Refusals.create("invalid-value", String.valueOf(e.getMessage()), "")
                     .at(task.getCall().key().position());
         } catch (JinjaException e) {
             throw e.at(task.getCall().key().position());
         }
+    }
+
+    /** Returns the names and topics under {@code notify}. */
+    List<String> listTopics() {
+        return scope.findKeyword("notify").stream()
+                .flatMap(value -> (value instanceof List<?> names ? names : List.of(value)).stream())
+                .map(Values::toText)
+                .toList();
     }
 
     private void checkKeywords() {
@@ -119,10 +134,10 @@ record TaskEvaluator(TaskScope scope) {
                 }));
     }
 
-    /** A step runs on all hosts of a batch at once. Work on the controller's cache is done one task at a time. */
+    /** A step runs on all hosts of a batch at once. A delegated step runs for one host at a time. */
     private void checkThrottle() {
         int limit = findNumber(scope, "throttle").orElse(0);
-        if (limit > 0 && limit < scope.play.batch.size()) {
+        if (limit > 0 && limit < scope.play.batch.size() && findDelegate(scope).isEmpty()) {
             throw Refusals.unsupported("`throttle: " + limit + "`", "set `serial` on the play instead")
                     .at(scope.task.findInherited("throttle").orElseThrow().position());
         }
@@ -131,7 +146,7 @@ record TaskEvaluator(TaskScope scope) {
     private boolean isLoginUser(String name) {
         var host = scope.state.host;
         return host.vars().containsKey("ansible_user")
-                || scope.expansion.getUsers(host).getLast().equals(name);
+                || scope.expansion.reads.getUsers(host).getLast().equals(name);
     }
 
     private Outcome evaluateModule(String module) {
@@ -154,25 +169,19 @@ record TaskEvaluator(TaskScope scope) {
         var outcome = switch (module) {
             case "include_tasks", "include_role" -> new Outcome.Include(Map.copyOf(arguments.values()));
             case "include_vars" -> includeVariables(arguments);
-            case "meta" -> new Outcome.Meta(arguments.takeText(FreeForm.TEXT));
+            case "meta" -> new Outcome.Meta(arguments.takeText(FreeForm.TEXT).strip());
             case "setup", "gather_facts" -> {
                 arguments.ignore("gather_subset", "gather_timeout", "filter");
-                if (scope.state.hasFacts && scope.state.hasPendingCommand) {
-                    throw Refusals.unsupported(
-                            "gathering the facts again after a command",
-                            "facts are gathered once, before the run. Split the playbook into two runs at this task");
-                }
-                yield new Outcome.Meta("setup");
+                yield new Outcome.Setup();
             }
-            case "ping", "wait_for_connection" -> new Outcome.Passed();
+
             default ->
-                new ControllerCache(scope, arguments)
+                new CommandModules(scope, arguments)
                         .find(module)
-                        .or(() -> new CommandModules(scope, arguments).find(module))
                         .or(() -> new StepModules(scope, arguments).find(module))
                         .orElseThrow(() -> refuseModule(module));
         };
-        if (!(outcome instanceof Outcome.Include || outcome instanceof Outcome.Passed)) {
+        if (!(outcome instanceof Outcome.Include)) {
             TaskScope.requireNoneLeft(arguments);
         }
         return outcome;
@@ -236,12 +245,23 @@ record TaskEvaluator(TaskScope scope) {
             if (!scope.holds(List.of(condition))) {
                 var message = Optional.ofNullable(arguments.getOrDefault("fail_msg", arguments.get("msg")))
                         .flatMap(scope::evaluateArgument)
-                        .orElse("`" + String.valueOf(condition.toJavaValue()).strip() + "` is false");
-                return new Outcome.Failure(scope.expansion.branches.toMessage(
-                        scope.findFlag("no_log").orElse(false) ? Concealment.HIDDEN_FAILURE : message));
+                        .map(TaskEvaluator::formatMessage);
+                var assertion = String.valueOf(condition.toJavaValue()).strip();
+                return new Outcome.Failure(
+                        message.orElse("`" + assertion + "` is false"),
+                        Map.of(
+                                "msg",
+                                message.orElse("Assertion failed"),
+                                "assertion",
+                                assertion,
+                                "evaluated_to",
+                                false));
             }
         }
-        return new Outcome.Passed();
+        return new Outcome.Passed(
+                arguments.containsKey("success_msg")
+                        ? Map.of(LazyMap.UNAVAILABLE_KEYS, List.of("msg"))
+                        : Map.of("msg", "All assertions passed"));
     }
 
     private Outcome createMessage(boolean fails) {
@@ -253,9 +273,7 @@ record TaskEvaluator(TaskScope scope) {
                         || !find.apply("verbosity").orElse(0L).toString().equals("0"))) {
             return new Outcome.Passed();
         }
-        if (scope.findFlag("no_log").orElse(false)) {
-            return new Outcome.Failure(RunTimeText.of(Concealment.HIDDEN_FAILURE));
-        }
+
         var message = find.apply("var")
                 .map(name -> {
                     // A computed name may come from a host, and must not become an expression.
@@ -269,16 +287,18 @@ record TaskEvaluator(TaskScope scope) {
                 })
                 .or(() -> find.apply("msg"))
                 .orElse(fails ? "Failed as requested from task" : "Hello world!");
-        RunTimeText text;
+        return fails ? new Outcome.Failure(formatMessage(message)) : new Outcome.Message(formatMessage(message));
+    }
+
+    private static String formatMessage(Object message) {
         try {
-            text = scope.expansion.branches.toMessage(message);
+            return message instanceof JinjaValue.Secret secret ? secret.text().toString() : Values.toText(message);
         } catch (JinjaException e) {
             if (e.kind() != JinjaException.Kind.SECRET) {
                 throw e;
             }
-            text = RunTimeText.of("a value that contains a secret");
+            return "a value that contains a secret";
         }
-        return fails ? new Outcome.Failure(text) : new Outcome.Message(text);
     }
 
     static Optional<InventoryHost> findDelegate(TaskScope scope) {
@@ -317,36 +337,43 @@ record TaskEvaluator(TaskScope scope) {
                 .map(Duration::ofSeconds);
     }
 
-    static Optional<Integer> findNumber(TaskScope scope, String keyword) {
-        return scope.findKeyword(keyword).map(Values::toText).map(text -> {
-            if (!text.matches("\\d{1,6}(\\.\\d+)?")) {
-                throw Refusals.invalid(scope.task.findInherited(keyword).orElseThrow(), keyword + " must be a number");
-            }
-            return (int) Math.ceil(Double.parseDouble(text));
-        });
+    private static Optional<Integer> findNumber(TaskScope scope, String keyword) {
+        return scope.task
+                .findInherited(keyword)
+                .flatMap(value -> evaluateNumber(scope, value, keyword))
+                .map(number -> (int) Math.ceil(number));
+    }
+
+    static Optional<Duration> evaluateSeconds(TaskScope scope, YamlValue value, String keyword) {
+        return evaluateNumber(scope, value, keyword).map(seconds -> Duration.ofMillis(Math.round(seconds * 1000)));
+    }
+
+    private static Optional<Double> evaluateNumber(TaskScope scope, YamlValue value, String keyword) {
+        var text = scope.evaluateNow(value).map(Values::toText);
+        if (text.isPresent() && !text.get().matches("\\d{1,6}(\\.\\d+)?")) {
+            throw Refusals.invalid(value, keyword + " must be a number");
+        }
+        return text.map(Double::valueOf);
     }
 
     static Map<String, SecretText> readEnvironment(TaskScope scope) {
         var environment = new HashMap<String, SecretText>();
         for (var written : scope.task.listInherited("environment")) {
-            var value = scope.evaluateNow(written).orElse(Map.of());
+            var own = scope.with(Map.of());
+            var value = own.evaluateNow(written).orElse(Map.of());
             for (var part : value instanceof List<?> list ? list : List.of(value)) {
                 if (!(part instanceof Map<?, ?> variables)) {
                     throw Refusals.invalid(written, "environment must be a mapping");
                 }
                 variables.forEach((name, text) -> environment.put(
                         name.toString(),
-                        text instanceof JinjaValue.Secret secret ? secret.text() : SecretText.of(Values.toText(text))));
+                        own.protect(
+                                text instanceof JinjaValue.Secret secret
+                                        ? secret.text()
+                                        : SecretText.of(Values.toText(text)))));
             }
         }
         CommandOptions.validate(environment, List.of(0));
         return environment;
-    }
-
-    static boolean isLiterallyFalse(Optional<YamlValue> value) {
-        return Task.listItems(value).stream()
-                .anyMatch(item -> item instanceof Scalar scalar
-                        && (Boolean.FALSE.equals(scalar.toJavaValue())
-                                || scalar.text().matches("[fF]alse")));
     }
 }

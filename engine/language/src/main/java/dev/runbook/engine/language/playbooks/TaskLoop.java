@@ -6,19 +6,17 @@ import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
-import dev.runbook.engine.jinja.DeferredValues;
 import dev.runbook.engine.jinja.JinjaException;
-import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.expression.ScalarFormatter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /** Reads the {@code loop} or {@code with_NAME} of a task. */
 record TaskLoop(TaskScope scope) {
@@ -35,7 +33,11 @@ record TaskLoop(TaskScope scope) {
     }
 
     private Optional<YamlValue> findControl(String key) {
-        return scope.task.find("loop_control").flatMap(value -> Task.find(Task.asMapping(value, "loop_control"), key));
+        return findControl(scope.task, key);
+    }
+
+    static Optional<YamlValue> findControl(Task task, String key) {
+        return task.find("loop_control").flatMap(value -> Task.find(Task.asMapping(value, "loop_control"), key));
     }
 
     /** Returns the variables of each iteration. */
@@ -51,10 +53,7 @@ record TaskLoop(TaskScope scope) {
             }
             throw e.at(entry.key().position());
         }
-        if (findControl("break_when").isPresent() || findControl("pause").isPresent()) {
-            throw Refusals.unsupported("`break_when` or `pause` in loop_control", "use `when`")
-                    .at(entry.key().position());
-        }
+
         var variable = findControl("loop_var").map(scope::evaluateText).orElse("item");
         var iterations = new ArrayList<Map<String, Object>>();
         for (int index = 0; index < items.size(); index++) {
@@ -92,6 +91,22 @@ record TaskLoop(TaskScope scope) {
         return iterations;
     }
 
+    Duration getPause() {
+        return findControl("pause")
+                .flatMap(value -> TaskEvaluator.evaluateSeconds(scope, value, "pause"))
+                .orElse(Duration.ZERO);
+    }
+
+    /** Returns the variables of the one iteration that stands for a list that a forecast does not know. */
+    Map<String, Object> createUnknownIteration(String subject) {
+        var unknown = Variable.unknown(subject, false);
+        var variable = findControl("loop_var").map(scope::evaluateText).orElse("item");
+        var locals = new HashMap<String, Object>(
+                Map.of(variable, unknown, "ansible_loop", unknown, "ansible_loop_var", variable));
+        findControl("index_var").ifPresent(value -> locals.put(scope.evaluateText(value), unknown));
+        return locals;
+    }
+
     private boolean isSkippedWithoutItem() {
         try {
             return !scope.holds(scope.task.listInherited("when"));
@@ -105,7 +120,7 @@ record TaskLoop(TaskScope scope) {
         var written = entry.value();
         var value =
                 plugin.equals("first_found") ? evaluateCandidates(written).orElse(List.of()) : scope.evaluate(written);
-        value = value instanceof JinjaValue.Deferred ? DeferredValues.assumeAll(value) : value;
+
         if (plugin.equals("loop")) {
             if (!(value instanceof List<?>)) {
                 throw Refusals.create(
@@ -135,7 +150,7 @@ record TaskLoop(TaskScope scope) {
                                             .ifPresent(found -> options.put(entry.name(), found)));
                             yield options;
                         }
-                        case Scalar _ -> DeferredValues.assumeAll(scope.evaluate(value));
+                        case Scalar _ -> scope.evaluate(value);
                     });
         } catch (JinjaException e) {
             if (e.kind() != JinjaException.Kind.UNDEFINED) {
@@ -143,6 +158,13 @@ record TaskLoop(TaskScope scope) {
             }
             return Optional.empty();
         }
+    }
+
+    /** Returns the value of {@code name}, or its source if that cannot be evaluated. */
+    Optional<String> findName() {
+        return scope.task
+                .find("name")
+                .map(value -> findPlainText(value).orElse(value instanceof Scalar source ? source.text() : ""));
     }
 
     /** Returns the name of the task for a plan, with the item if that is short and plain. */
@@ -173,16 +195,20 @@ record TaskLoop(TaskScope scope) {
     private boolean mayWriteItem(Map<String, Object> locals) {
         var variable = String.valueOf(locals.get("ansible_loop_var"));
         // The arguments under `args` are already evaluated, so they no longer show where the item goes.
-        Supplier<Boolean> check = () -> scope.task.getModule().matches("copy|lineinfile|blockinfile|replace")
+        return scope.task.getModule().matches("copy|lineinfile|blockinfile|replace")
                 && (scope.task.find("args").isPresent()
                         || Concealment.mayWriteLoopItem(scope.readArguments(), variable));
-        return scope.expansion.branches.explore(Condition.ALWAYS, check).stream()
-                .anyMatch(branch -> branch.value().orElse(true));
     }
 
     private Optional<String> findPlainText(YamlValue value) {
-        var found = scope.expansion.branches.explore(Condition.ALWAYS, () -> scope.evaluate(value));
-        return found.size() == 1 ? found.getFirst().value().flatMap(TaskLoop::toPlainText) : Optional.empty();
+        var fresh = scope.with(Map.of());
+        try {
+            var text = toPlainText(fresh.evaluate(value));
+            return fresh.hasReadPrivateValue() ? Optional.empty() : text;
+        } catch (JinjaException | MissingValueException e) {
+            // A name is worth neither a failure nor a stage.
+            return Optional.empty();
+        }
     }
 
     private static Optional<String> toPlainText(Object value) {

@@ -1,10 +1,10 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
-import dev.runbook.engine.jinja.DeferredValues;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
 import dev.runbook.engine.jinja.JinjaValue;
@@ -33,14 +33,21 @@ import java.util.stream.Stream;
 
 /**
  * The variables of one task on one host, in Ansible's order of precedence. Methods throw {@link JinjaException}. An
- * instance caches values, so it belongs to one branch of an evaluation.
+ * instance caches values, so it belongs to one evaluation.
  */
 final class TaskScope {
     /** The value of {@code omit}. It is random, so that data from a host cannot remove an argument. */
     private static final String OMIT = "__omit_" + UUID.randomUUID();
 
+    /** Reading these variables must not gather facts, which can end a stage. */
+    private static final Pattern NOT_A_FACT =
+            Pattern.compile("ansible_(become\\w*|host|port|user|failed_task|failed_result)");
+
     private static final Pattern PARTIAL_RESULT =
             Pattern.compile("(?<![^\\s\"'{,])" + LazyMap.UNAVAILABLE_KEYS + "[\"']?[:=]");
+
+    /** Stands for an argument that a forecast does not know. Most modules accept an absolute path. */
+    private static final String PLACEHOLDER = "/unknown";
 
     final Expansion expansion;
     final Play play;
@@ -53,6 +60,8 @@ final class TaskScope {
 
     private final List<Map<String, Object>> defaults = new ArrayList<>();
     private final HostVariables variables;
+    private final int earlierPrivateReads;
+    private boolean usesPlaceholders;
 
     /** Creates a scope in which {@code locals}, such as the item of a loop, override everything else. */
     TaskScope(Expansion expansion, Play play, Task task, HostState state, Map<String, Object> locals) {
@@ -61,6 +70,7 @@ final class TaskScope {
         this.task = task;
         this.state = state;
         this.locals = locals;
+        earlierPrivateReads = expansion.privateReads;
         variables = new HostVariables(expansion.inventory, state.host, this::find);
         var exported = play.roles.stream()
                 .flatMap(role -> role.listWithDependencies().stream())
@@ -92,7 +102,53 @@ final class TaskScope {
     TaskScope with(Map<String, Object> added) {
         var all = new HashMap<>(locals);
         all.putAll(added);
-        return new TaskScope(expansion, play, task, state, all);
+        var scope = new TaskScope(expansion, play, task, state, all);
+        scope.usesPlaceholders = usesPlaceholders;
+        return scope;
+    }
+
+    /** Returns a scope in which an unknown argument is a placeholder, and an unknown keyword is absent. */
+    TaskScope withPlaceholders() {
+        var scope = with(Map.of());
+        scope.usesPlaceholders = true;
+        return scope;
+    }
+
+    /** Returns whether any evaluation since the creation of this scope has read a private variable. */
+    boolean hasReadPrivateValue() {
+        return expansion.privateReads > earlierPrivateReads;
+    }
+
+    /** Replaces the literal parts of a text by named secrets, if the text may derive from a private variable. */
+    SecretText protect(SecretText text) {
+        if (!hasReadPrivateValue()) {
+            return text;
+        }
+        var parts = new ArrayList<SecretText.SecretTextPart>();
+        for (var part : text.parts()) {
+            parts.addAll(
+                    part.secret() || part.value().isBlank()
+                            ? List.of(part)
+                            : expansion.stages.nameSecret(part.value()).parts());
+        }
+        return new SecretText(parts);
+    }
+
+    /** Returns the steps that decide a condition that only asks whether registered results have changed. */
+    Optional<Trigger> findChangeTest(YamlValue condition) {
+        if (!(condition instanceof Scalar text) || text.isNull()) {
+            return Optional.empty();
+        }
+        var names = JinjaTemplate.parseCondition(text).listResultsTestedForChange();
+        var any = Trigger.NEVER;
+        for (var name : names) {
+            if (!(findWritten(upper, name).orElse(null) instanceof Variable variable)
+                    || variable.change().isEmpty()) {
+                return Optional.empty();
+            }
+            any = any.or(variable.change().get());
+        }
+        return names.isEmpty() ? Optional.empty() : Optional.of(any);
     }
 
     Object lookUp(String name) {
@@ -110,43 +166,52 @@ final class TaskScope {
     }
 
     private Optional<Object> findIn(List<Map<String, Object>> layers, String name) {
+        return findWritten(layers, name).map(this::read);
+    }
+
+    private static Optional<Object> findWritten(List<Map<String, Object>> layers, String name) {
         for (var layer : layers.reversed()) {
-            var value = choose(Optional.ofNullable(layer.get(name)));
-            if (value.isPresent()) {
-                return value;
+            var value = layer.get(name);
+            if (value != null) {
+                return Optional.of(value);
             }
         }
         return Optional.empty();
     }
 
-    private Optional<Object> choose(Optional<Object> variable) {
-        return switch (variable.orElse(null)) {
-            case HostState.Choice(var condition, var value, var previous) ->
-                choose(expansion.branches.decide(condition) ? Optional.of(value) : previous);
-            case JinjaException refused -> throw refused;
-            case null, default -> variable;
-        };
+    private Object read(Object stored) {
+        if (stored instanceof JinjaException refused) {
+            throw refused;
+        }
+        if (!(stored instanceof Variable variable)) {
+            return stored;
+        }
+        if (variable.isPrivate().getAsBoolean()) {
+            expansion.privateReads++;
+        }
+        return read(variable.value().get());
     }
 
     private Optional<Object> findFact(String name) {
         var fact = name.replaceFirst("^ansible_", "");
         if (fact.equals(name)) {
-            return choose(Optional.ofNullable(state.moduleFacts.get(name)));
+            return findIn(List.of(state.moduleFacts), name);
         }
         // The inventory's own settings need no facts.
-        return state.hasFacts
+        return state.facts.isPresent()
                         && !state.host.vars().containsKey(name)
                         && findFallback(name).isEmpty()
+                        && !NOT_A_FACT.matcher(name).matches()
                 ? findGatheredFact(fact).map(value -> markIncomplete(name, value))
                 : Optional.empty();
     }
 
     private Optional<Object> findGatheredFact(String name) {
         if (state.factUser.isEmpty() || !name.matches("user_id|user_dir|env")) {
-            return Optional.ofNullable(expansion.getFacts(state, play).get(name));
+            return Optional.ofNullable(state.facts.orElseThrow().get().get(name));
         }
         var user = state.factUser.get();
-        var home = expansion.getHome(state.host, user);
+        var home = expansion.reads.getHome(state.host, user);
         return Optional.of(name.equals("user_id") ? user : name.equals("user_dir") ? home : Map.of("HOME", home));
     }
 
@@ -163,7 +228,7 @@ final class TaskScope {
     private Object lookUpFact(Object key) {
         var name = key.toString();
         return findFact(name).or(() -> findFact("ansible_" + name)).orElseGet(() -> {
-            if (state.hasFacts && !name.matches("packages|services|getent_\\w+")) {
+            if (state.facts.isPresent() && !name.matches("packages|services|getent_\\w+")) {
                 throw JinjaException.unsupported("the fact " + name);
             }
             return JinjaValue.Undefined.of("fact \"" + name + "\"");
@@ -176,7 +241,7 @@ final class TaskScope {
         Object value = switch (name) {
             case "omit" -> OMIT;
             case "ansible_facts" ->
-                new LazyMap(state.hasFacts ? List.of("system") : List.of(), this::lookUpFact, this::lookUpFact)
+                new LazyMap(state.facts.isPresent() ? List.of("system") : List.of(), this::lookUpFact, this::lookUpFact)
                         .withIncompleteKeys("the facts");
             case "vars" -> view(this);
             case "hostvars" -> {
@@ -192,8 +257,10 @@ final class TaskScope {
             case "ansible_run_tags" ->
                 expansion.tags.isEmpty() ? List.of("all") : List.copyOf(new TreeSet<>(expansion.tags));
             case "ansible_skip_tags" -> List.of();
-            case "ansible_play_hosts", "ansible_play_hosts_all" -> play.hosts;
-            case "ansible_play_batch", "play_hosts" -> play.batch;
+            case "ansible_play_hosts_all" ->
+                play.hosts.stream().map(HostState::name).toList();
+            case "ansible_play_hosts" -> listRemainingHosts(play.hosts);
+            case "ansible_play_batch", "play_hosts" -> listRemainingHosts(play.batch);
             case "ansible_play_name" ->
                 Task.find(play.keys, "name")
                         .or(() -> Task.find(play.keys, "hosts"))
@@ -223,11 +290,25 @@ final class TaskScope {
         return Optional.ofNullable(value);
     }
 
+    private static List<String> listRemainingHosts(List<HostState> hosts) {
+        var names = new ArrayList<String>();
+        for (var host : hosts) {
+            if (host.possibleExit.isPresent()) {
+                throw MissingValueException.unknown(host.possibleExit.get());
+            }
+            if (!host.hasLeftPlay) {
+                names.add(host.name());
+            }
+        }
+        return names;
+    }
+
     /** Returns the values that apply unless the user has defined the name. */
     private Optional<Object> findFallback(String name) {
         return Optional.ofNullable(
                 switch (name) {
                     case "lookup", "query", "q" -> new Lookups(this).createFunction(!name.equals("lookup"));
+                    case "ansible_failed_task", "ansible_failed_result" -> orUndefined(name, Optional.empty());
                     case "ansible_managed" -> expansion.files.findSetting(name).orElse("Ansible managed");
                     case "ansible_connection" -> state.host.isImplicitLocalhost() ? "local" : "ssh";
                     default -> null;
@@ -274,7 +355,7 @@ final class TaskScope {
                 .toList();
     }
 
-    /** Evaluates a value completely, and removes its parts that are {@code omit}. The result may have deferred parts. */
+    /** Evaluates a value completely, and removes its parts that are {@code omit}.  */
     Object evaluate(YamlValue value) {
         try {
             return removeOmitted(Values.requireComplete(variables.evaluate(value)));
@@ -303,15 +384,17 @@ final class TaskScope {
         };
     }
 
-    /** Evaluates a value that the plan needs. Returns empty for {@code omit} and for null. */
+    /** Evaluates a value. Returns empty for {@code omit} and for null. */
     Optional<Object> evaluateNow(YamlValue value) {
-        return resolveNow(evaluate(value));
-    }
-
-    /** Replaces the deferred parts of a value, which may turn out to be {@code omit}. */
-    private static Optional<Object> resolveNow(Object value) {
-        return Optional.of(removeOmitted(Values.requireComplete(DeferredValues.assumeAll(value))))
-                .filter(result -> !OMIT.equals(result) && result != JinjaValue.None.NONE);
+        try {
+            return Optional.of(evaluate(value))
+                    .filter(result -> !OMIT.equals(result) && result != JinjaValue.None.NONE);
+        } catch (MissingValueException e) {
+            if (!usesPlaceholders) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     String evaluateText(YamlValue value) {
@@ -331,21 +414,23 @@ final class TaskScope {
 
     /** Evaluates {@code no_log} and {@code diff}. A value that is invalid or not yet known hides what the keyword can hide. */
     Concealment findConcealment() {
-        if (mayHaveFlag("no_log", true)) {
+        try {
+            if (mayHaveFlag("no_log", true)) {
+                return Concealment.ALL_VALUES;
+            }
+            return mayHaveFlag("diff", false) ? Concealment.FILE_CONTENT : Concealment.NONE;
+        } catch (JinjaException invalid) {
             return Concealment.ALL_VALUES;
         }
-        return mayHaveFlag("diff", false) ? Concealment.FILE_CONTENT : Concealment.NONE;
     }
 
-    private boolean mayHaveFlag(String key, boolean value) {
-        return task.findInherited(key).isPresent()
-                && expansion
-                        .branches
-                        .explore(
-                                Condition.ALWAYS,
-                                () -> with(Map.of()).findFlag(key).orElse(!value))
-                        .stream()
-                        .anyMatch(branch -> branch.value().orElse(value) == value);
+    /** Returns whether a keyword has the given value, or has a value that a forecast does not know. */
+    boolean mayHaveFlag(String key, boolean value) {
+        try {
+            return expansion.stages.evaluate(task, () -> findFlag(key)).orElse(!value) == value;
+        } catch (MissingValueException e) {
+            return true;
+        }
     }
 
     /** Returns whether all conditions hold. Each is a condition or a list of conditions. */
@@ -363,7 +448,7 @@ final class TaskScope {
             return true;
         }
         var value = JinjaTemplate.parseCondition(scalar).evaluate(this::lookUp);
-        if (!(value instanceof Boolean || value instanceof JinjaValue.Deferred)) {
+        if (!(value instanceof Boolean)) {
             var problem = ExpressionErrors.createNotBooleanProblem(
                     scalar.position(), "the condition does not evaluate to true or false");
             throw JinjaException.of(JinjaException.Kind.INVALID, problem).at(scalar.position());
@@ -394,10 +479,17 @@ final class TaskScope {
         return arguments;
     }
 
-    /** Evaluates one argument, which may stay deferred. Returns empty for {@code omit}. */
+    /** Evaluates one argument. Returns empty for {@code omit}. */
     Optional<Object> evaluateArgument(Object argument) {
-        return Optional.of(argument instanceof YamlValue value ? evaluate(value) : argument)
-                .filter(value -> !OMIT.equals(value));
+        try {
+            return Optional.of(argument instanceof YamlValue value ? evaluate(value) : argument)
+                    .filter(value -> !OMIT.equals(value));
+        } catch (MissingValueException e) {
+            if (!usesPlaceholders) {
+                throw e;
+            }
+            return Optional.of(PLACEHOLDER);
+        }
     }
 
     /** Evaluates the arguments of the task's module, except for {@code apply}. Null counts as a missing argument. */
@@ -405,7 +497,9 @@ final class TaskScope {
         var values = new LinkedHashMap<String, Object>();
         readArguments().forEach((name, argument) -> {
             if (!name.equals("apply")) {
-                evaluateArgument(argument).flatMap(TaskScope::resolveNow).ifPresent(value -> values.put(name, value));
+                evaluateArgument(argument)
+                        .filter(value -> value != JinjaValue.None.NONE)
+                        .ifPresent(value -> values.put(name, value));
             }
         });
         if (!task.getModule().startsWith("include_")) {

@@ -1,5 +1,6 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.jinja.JinjaValue;
@@ -59,7 +60,14 @@ record TaskUser(TaskScope scope) {
                         .matches("(ansible\\.builtin\\.)?su(do)?")) {
             throw Refusals.unsupported("this become_method", "use sudo");
         }
-        var users = scope.expansion.getUsers(host);
+        if (usesSudo && !becomes) {
+            scope.expansion.report(Problem.onCommandLine(
+                            "ansible-difference",
+                            "tasks without `become` get the PATH and the umask of sudo, because other tasks on their hosts use `become`",
+                            "if such a task depends on them, set PATH under `environment`, and give its files a `mode`")
+                    .asWarning());
+        }
+        var users = scope.expansion.reads.getUsers(host);
         var wanted = becomes ? named.orElse("root") : users.getLast();
         if (wanted.equals(users.getFirst())) {
             return Optional.empty();
@@ -70,6 +78,10 @@ record TaskUser(TaskScope scope) {
         if (usesSudo || host.isImplicitLocalhost() || scope.expansion.isEscalated) {
             throw Refusals.unsupported(
                     "changing from the user " + users.getFirst() + " to " + wanted, "let the connection become root");
+        }
+        if (scope.expansion.stages.hasStarted()) {
+            throw Refusals.unsupported(
+                    "`become` on a task that the plan could not foresee", "set `become: true` on the play");
         }
         throw new EscalationNeededException();
     }

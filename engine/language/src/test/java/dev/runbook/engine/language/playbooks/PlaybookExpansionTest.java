@@ -117,9 +117,8 @@ class PlaybookExpansionTest {
                 new InvocationEnvironment(directory, directory, "root"));
         var loaded = (RunbookLoadResult.LoadedRunbook) new RunbookLoader(CATALOG).load(request);
         var run = new RunIdentity("run", "token", Instant.EPOCH, directory);
-        if (Playbooks.expand(CATALOG, request, loaded, new UnknownHosts(), run).orElseThrow()
-                instanceof RunbookLoadResult.LoadFailure failure) {
-            problems.addAll(failure.problems());
+        try (var interpreter = new Interpreter(CATALOG, request, loaded, new UnknownHosts(), run)) {
+            problems.addAll(interpreter.forecast(new UnknownHosts()).problems());
         }
     }
 

@@ -10,7 +10,6 @@ import dev.runbook.engine.runtime.plan.HandlerTrigger;
 import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
 import dev.runbook.engine.runtime.plan.PlannedStep;
-import dev.runbook.engine.runtime.plan.StepGuard;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,8 +73,7 @@ public final class PlanJournalConverter {
         var actions = step.findSkipReason().isEmpty() ? step.actionsByHost() : Map.<String, List<Action>>of();
         var triggers = new HashMap<String, List<HandlerTrigger>>();
         step.hosts().forEach((host, plan) -> plan.triggers().ifPresent(found -> triggers.put(host, found)));
-        var guards = new HashMap<String, StepGuard>();
-        step.hosts().forEach((host, plan) -> plan.guard().ifPresent(found -> guards.put(host, found)));
+
         return new RunPlan.Step(
                 step.index(),
                 step.name(),
@@ -86,8 +84,7 @@ public final class PlanJournalConverter {
                 step.rollsBack(),
                 step.question(),
                 barrier,
-                triggers.isEmpty() ? Optional.empty() : Optional.of(triggers),
-                guards.isEmpty() ? Optional.empty() : Optional.of(guards));
+                triggers.isEmpty() ? Optional.empty() : Optional.of(triggers));
     }
 
     /** Returns a journaled step as the planner of a later stage needs it. Its notes and diffs are missing. */

@@ -275,14 +275,27 @@ final class PlanStepExecutor {
                 : new ExecutionResult.RollbackRequiredResult(cause);
     }
 
-    private Map<String, StopCause> executeStep(RunPlan.Step step) {
-        var guarded = listActiveHosts();
-        guarded.retainAll(step.actions().keySet());
-        var decisions = new GuardEvaluator(fleet, log.state(), claim.run()).decide(step, guarded);
-        if (!decisions.failures().isEmpty()) {
-            return new TreeMap<>(decisions.failures());
+    /** Returns the hosts that do not run a step, with the result that their actions get. */
+    private Map<String, ActionResult> findSkippedHosts(RunPlan.Step step) {
+        var skipped = new HashMap<String, ActionResult>();
+        for (var host : listActiveHosts()) {
+            if (log.state().skipsHandler(step, host)) {
+                skipped.put(host, ActionResult.UnchangedResult.NOT_NOTIFIED);
+            } else if (step.isOmittedOn(host)) {
+                // The operator has agreed to do the step by hand, so its handlers run, and a rollback reports its
+                // changes.
+                skipped.put(
+                        host,
+                        new ActionResult.SuccessResult(
+                                Duration.ZERO,
+                                Optional.of("omitted, because only the machine that started the run has this step")));
+            }
         }
-        var pending = beginStep(step, decisions.skipped());
+        return skipped;
+    }
+
+    private Map<String, StopCause> executeStep(RunPlan.Step step) {
+        var pending = beginStep(step, findSkippedHosts(step));
         recordStepStartOnHosts(List.of(step));
         droppedHosts.forEach(host -> {
             var left = pending.remove(host);

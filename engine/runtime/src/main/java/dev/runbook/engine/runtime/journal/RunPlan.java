@@ -4,7 +4,6 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.plan.HandlerTrigger;
-import dev.runbook.engine.runtime.plan.StepGuard;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -159,7 +158,6 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
      *     a synchronization point
      * @param triggers for a handler, the steps of which one must have changed its host, by the host of the handler. A
      *     host without an entry runs its actions unconditionally.
-     * @param guards the conditions that decide instead, by host. The triggers then list the steps that a guard reads.
      */
     public record Step(
             int index,
@@ -171,8 +169,7 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
             boolean rollsBack,
             Optional<ConfirmationPrompt> question,
             Optional<Integer> barrier,
-            Optional<Map<String, List<HandlerTrigger>>> triggers,
-            Optional<Map<String, StepGuard>> guards) {
+            Optional<Map<String, List<HandlerTrigger>>> triggers) {
         public Step(
                 int index,
                 String name,
@@ -183,34 +180,19 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
                 boolean rollsBack,
                 Optional<ConfirmationPrompt> question,
                 Optional<Integer> barrier) {
-            this(
-                    index,
-                    name,
-                    type,
-                    roles,
-                    actions,
-                    commits,
-                    rollsBack,
-                    question,
-                    barrier,
-                    Optional.empty(),
-                    Optional.empty());
+            this(index, name, type, roles, actions, commits, rollsBack, question, barrier, Optional.empty());
         }
 
         public Step {
             roles = StepExecutionRole.copyOf(roles);
             actions = Collections.unmodifiableSortedMap(new TreeMap<>(actions));
-            guards = guards.map(byHost -> Collections.unmodifiableSortedMap(new TreeMap<>(byHost)));
+
             triggers = triggers.map(byHost -> Collections.unmodifiableSortedMap(new TreeMap<>(byHost)));
         }
 
         /** Returns whether the host is the controller, and a takeover has lost its actions in this step. */
         public boolean isOmittedOn(String host) {
             return actionsOn(host).stream().anyMatch(WithheldAction::isOmitted);
-        }
-
-        public Optional<StepGuard> findGuard(String host) {
-            return guards.map(byHost -> byHost.get(host));
         }
 
         /** Returns whether the step is a checkpoint and is not skipped by its {@code when} condition. */
@@ -230,7 +212,7 @@ public record RunPlan(List<Step> steps, List<Stage> stages) {
 
         /** Returns a copy with the given parts, which are those that a host stores only for itself. */
         public Step withContent(String name, Map<String, List<Action>> actions, Optional<ConfirmationPrompt> question) {
-            return new Step(index, name, type, roles, actions, commits, rollsBack, question, barrier, triggers, guards);
+            return new Step(index, name, type, roles, actions, commits, rollsBack, question, barrier, triggers);
         }
 
         public List<Action> actionsOn(String host) {

@@ -92,8 +92,7 @@ final class ContentConcealer {
                                 ? action.conceal()
                                 : action);
             }
-            return new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers(), plan.guard())
-                    .withoutDiffsOf(isHidden);
+            return new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers()).withoutDiffsOf(isHidden);
         });
     }
 

@@ -16,14 +16,9 @@ import java.util.stream.Stream;
  * The plan for one step on one host. If the step has no actions there, {@code notes} explains why.
  *
  * @param triggers present for a handler whose actions run only if one of these steps turns out to change its host
- * @param guard the condition over those steps that decides instead
  */
 public record HostPlan(
-        List<Action> actions,
-        List<String> notes,
-        List<FileDiff> diffs,
-        Optional<List<HandlerTrigger>> triggers,
-        Optional<StepGuard> guard) {
+        List<Action> actions, List<String> notes, List<FileDiff> diffs, Optional<List<HandlerTrigger>> triggers) {
     /** The plan for a host on which the step's {@code when} condition is false. */
     static final HostPlan CONDITION_FALSE =
             new HostPlan(List.of(), List.of("skipped: the `when` condition is false on this host"), List.of());
@@ -32,7 +27,7 @@ public record HostPlan(
     static final HostPlan NOT_NOTIFIED = new HostPlan(List.of(), List.of("not notified"), List.of());
 
     public HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs) {
-        this(actions, notes, diffs, Optional.empty(), Optional.empty());
+        this(actions, notes, diffs, Optional.empty());
     }
 
     public HostPlan {
@@ -68,7 +63,7 @@ public record HostPlan(
         var shown = diffs.stream().filter(diff -> !isHidden.test(diff.path())).toList();
         return shown.size() == diffs.size()
                 ? this
-                : new HostPlan(actions, notes, shown, triggers, guard)
+                : new HostPlan(actions, notes, shown, triggers)
                         .withNote(
                                 "no diff is shown, because the file is private, or `no_log` or `diff: false` hides it");
     }
@@ -76,10 +71,10 @@ public record HostPlan(
     /** Adds a note, unless the note is empty. */
     HostPlan withNote(String note) {
         var all = Stream.concat(notes.stream(), Stream.of(note).filter(text -> !text.isEmpty()));
-        return new HostPlan(actions, all.toList(), diffs, triggers, guard);
+        return new HostPlan(actions, all.toList(), diffs, triggers);
     }
 
-    HostPlan withCondition(Optional<List<HandlerTrigger>> triggers, Optional<StepGuard> guard) {
-        return new HostPlan(actions, notes, diffs, triggers, guard);
+    HostPlan withTriggers(Optional<List<HandlerTrigger>> triggers) {
+        return new HostPlan(actions, notes, diffs, triggers);
     }
 }

@@ -73,12 +73,11 @@ final class NotificationTracker {
     static HostPlan addCauses(HostPlan plan, List<Change> causes) {
         var certain = causes.stream().filter(Change::isCertain).toList();
         if (!certain.isEmpty()) {
-            return plan.withNote("notified by " + describe(certain, " and "))
-                    .withCondition(Optional.empty(), Optional.empty());
+            return plan.withNote("notified by " + describe(certain, " and ")).withTriggers(Optional.empty());
         }
         var triggers = causes.stream().map(Change::trigger).toList();
         return plan.withNote("runs only if " + describe(causes, " or ") + " changes something")
-                .withCondition(Optional.of(triggers), Optional.empty());
+                .withTriggers(Optional.of(triggers));
     }
 
     private static String describe(List<Change> changes, String conjunction) {

@@ -112,14 +112,12 @@ public record PlannedStep(
 
     public PlannedStep withActions(String host, List<Action> actions) {
         var changed = new LinkedHashMap<>(hosts);
-        changed.computeIfPresent(
-                host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers(), plan.guard()));
+        changed.computeIfPresent(host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers()));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 
     PlannedStep withoutDiffs() {
-        return mapHosts(
-                (_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of(), plan.triggers(), plan.guard()));
+        return mapHosts((_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of(), plan.triggers()));
     }
 
     PlannedStep mapHosts(BiFunction<String, HostPlan, HostPlan> change) {

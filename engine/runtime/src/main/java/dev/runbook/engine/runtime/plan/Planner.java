@@ -24,6 +24,7 @@ import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.expression.ParameterBindingResult;
 import dev.runbook.engine.language.inventory.InventoryHost;
+import dev.runbook.engine.language.playbooks.Forecast;
 import dev.runbook.engine.language.playbooks.StepResult;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,7 +70,7 @@ public final class Planner {
 
     private final CommandOutputRegistrar results = new CommandOutputRegistrar();
     private final NotificationTracker notifications = new NotificationTracker();
-    private final GuardPlanner guards = new GuardPlanner();
+    private final TriggerPlanner triggers = new TriggerPlanner();
     private final ContentConcealer concealer;
     private final StageContext stage;
     private final List<StageLayout.Placement> placements = new ArrayList<>();
@@ -208,7 +209,7 @@ public final class Planner {
                     tasksWithoutUndo.add((part.index() + 1) + " (" + part.name() + ")");
                 }
                 notifications.recordChanges(step, part, scopes, nodes);
-                guards.recordResults(step, part, scopes, nodes);
+                triggers.recordChanges(step, part, scopes, nodes, currentFailures.keySet());
             }
             // The state after a step that cannot be planned is unknown, so later steps would report spurious errors.
             if (refused && !stage.isForecast(position) && !step.call().type().hasRole(StepExecutionRole.READ_ONLY)) {
@@ -453,7 +454,7 @@ public final class Planner {
         // to a skipped host.
         var names = List.copyOf(scopes.keySet());
         for (var each : scopes.entrySet()) {
-            commits |= planWithGuard(step, index, names, each.getKey(), each.getValue(), plans);
+            commits |= planIfTriggered(step, index, names, each.getKey(), each.getValue(), plans);
             var causes = step.runOnce()
                     ? notified.values().stream().flatMap(List::stream).toList()
                     : notified.getOrDefault(each.getValue().host().name(), List.of());
@@ -493,28 +494,31 @@ public final class Planner {
                         questions.getFirst().limit()));
     }
 
-    private boolean planWithGuard(
+    private boolean planIfTriggered(
             Step step, int index, List<String> names, String host, ExpressionScope scope, Map<String, HostPlan> plans) {
-        var task = GuardPlanner.findTask(step, scope);
-        switch (task.map(guards::decide).orElseGet(GuardPlanner.Decision.Runs::new)) {
-            case GuardPlanner.Decision.Skipped(var plan) -> plans.put(host, plan);
-            case GuardPlanner.Decision.Runs() -> {
-                boolean commits = planOnHost(step, index, names, host, scope, plans);
-                if (task.isPresent()
-                        && step.onFailure() == Step.FailurePolicy.CONTINUE
-                        && changesHost(plans.get(host))) {
-                    states.computeIfPresent(host, (_, state) -> state.withUnpredictableChanges());
-                }
-                return commits;
+        switch (TriggerPlanner.findTask(step, scope)
+                .map(triggers::decide)
+                .orElseGet(TriggerPlanner.Decision.Runs::new)) {
+            case TriggerPlanner.Decision.Skipped(var note) ->
+                plans.put(host, new HostPlan(List.of(), List.of(note), List.of()));
+            case TriggerPlanner.Decision.Runs() -> {
+                return planOnHost(step, index, names, host, scope, plans);
             }
-            case GuardPlanner.Decision.Open open -> {
-                // Unless the guard holds now, it may be what keeps the step from failing, so the host decides. Later
-                // steps cannot rely on the step, and their diffs start from the state before it.
+            case TriggerPlanner.Decision.Open(var causes, var note) -> {
+                // The trigger may be what keeps the step from failing, so the host decides. Later steps cannot rely on
+                // the step, and their diffs start from the state before it.
                 var before = Objects.requireNonNull(states.get(host));
-                states.put(host, open.holdsNow() ? before : before.withUnpredictableChanges());
+                states.put(host, causes.isPresent() ? before.withUnpredictableChanges() : before);
                 var _ = planOnHost(step, index, names, host, scope, plans);
-                plans.computeIfPresent(host, (_, plan) -> open.applyTo(plan));
-                states.put(host, changesHost(plans.get(host)) ? before.withUnpredictableChanges() : before);
+                plans.computeIfPresent(
+                        host,
+                        (_, plan) -> causes.isPresent() && plan.actions().isEmpty()
+                                ? plan
+                                : plan.withNote(note).withTriggers(causes));
+                boolean isUnknown = Forecast.isUnknownChange(step);
+                isForecastIncomplete |= isUnknown;
+                states.put(
+                        host, isUnknown || changesHost(plans.get(host)) ? before.withUnpredictableChanges() : before);
             }
         }
         return false;
@@ -538,7 +542,7 @@ public final class Planner {
                 laterEffects.effectsAfter(host, position),
                 step.timeout());
         var concealment =
-                GuardPlanner.findTask(step, scope).map(HostTask::concealment).orElse(Concealment.NONE);
+                TriggerPlanner.findTask(step, scope).map(HostTask::concealment).orElse(Concealment.NONE);
         return switch (results.addCommandResultOutputs(
                 bindParametersAndPlanStep(step.call(), scope, context, rules), step, host)) {
             case StepPlan.PlanningFailure(var causes)

@@ -1,0 +1,129 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.action.CommandOptions;
+import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
+import dev.runbook.api.model.CommandResult;
+import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The interpreter's own reads from hosts: facts, users, and the modules that only read. */
+final class HostReads {
+    /** The answers that the hosts have given before the run. */
+    static final class FirstStage {
+        private final Map<String, Map<String, Object>> facts = new HashMap<>();
+        private final Map<Query, Optional<CommandResult>> results = new HashMap<>();
+    }
+
+    private record Query(String host, RunCommandAction action) {}
+
+    /** One execution of {@code setup}. The facts are gathered only if a task or a later stage may need them. */
+    final class Gathering {
+        private final List<InventoryHost> hosts;
+        private final boolean followsChanges = expansion.writer.hasPendingChanges();
+        private Optional<Map<String, Map<String, Object>>> facts = Optional.empty();
+        private boolean isEstimate;
+
+        private Gathering(List<InventoryHost> hosts) {
+            this.hosts = hosts;
+        }
+
+        private void gather() {
+            if (facts.isEmpty()) {
+                isEstimate = !expansion.stages.isUpToDate();
+                facts = Optional.of(gatherFacts(hosts));
+            }
+        }
+
+        Map<String, Object> getFacts(InventoryHost host) {
+            if (facts.isEmpty() && followsChanges) {
+                throw MissingValueException.pending("the facts after the earlier tasks");
+            }
+            gather();
+            expansion.hasEstimates |= isEstimate;
+            return facts.orElseThrow().getOrDefault(host.name(), Map.of());
+        }
+    }
+
+    private final Expansion expansion;
+    private final HostReader reader;
+    private final FirstStage firstStage;
+    private final Map<String, Map<String, Object>> latestFacts = new HashMap<>();
+    private final Map<Query, List<String>> answers = new HashMap<>();
+
+    HostReads(Expansion expansion, HostReader reader, FirstStage firstStage) {
+        this.expansion = expansion;
+        this.reader = reader;
+        this.firstStage = firstStage;
+    }
+
+    /** Returns the facts that the hosts have at this position in the playbook. */
+    Gathering requestFacts(List<InventoryHost> hosts, Progress.Boundary boundary) {
+        var gathering = new Gathering(hosts);
+        expansion.stages.postponeRead(boundary, gathering::gather);
+        return gathering;
+    }
+
+    /** Returns facts of any age, for the properties of a host that a run does not change. */
+    Map<String, Object> getStableFacts(InventoryHost host) {
+        var facts = latestFacts.containsKey(host.name()) ? latestFacts : gatherFacts(List.of(host));
+        return facts.getOrDefault(host.name(), Map.of());
+    }
+
+    private Map<String, Map<String, Object>> gatherFacts(List<InventoryHost> hosts) {
+        var known = expansion.stages.hasStarted() ? new HashMap<String, Map<String, Object>>() : firstStage.facts;
+        var missing =
+                hosts.stream().filter(host -> !known.containsKey(host.name())).toList();
+        if (!missing.isEmpty()) {
+            known.putAll(reader.gatherFacts(missing));
+        }
+        hosts.forEach(host -> latestFacts.put(host.name(), known.getOrDefault(host.name(), Map.of())));
+        return Map.copyOf(known);
+    }
+
+    /** Returns the user of a host's connection, followed by the user who has logged in. */
+    List<String> getUsers(InventoryHost host) {
+        var users = query(host, "id -un && printf %s \"${SUDO_USER:-$(id -un)}\"", "sh");
+        return users.isEmpty() ? List.of("root", "root") : users;
+    }
+
+    String getHome(InventoryHost host, String user) {
+        var lines = query(host, "getent passwd \"$0\" | cut -d : -f 6", user);
+        if (!lines.isEmpty()) {
+            return lines.getFirst();
+        }
+        if (!expansion.stages.isUpToDate()) {
+            throw MissingValueException.unknown("the home directory of " + user);
+        }
+        throw new JinjaException(JinjaException.Kind.UNDEFINED, "the home directory of " + user + " is undefined");
+    }
+
+    /** Returns the lines that a read-only script prints. It runs once for each host and value of {@code $0}. */
+    private List<String> query(InventoryHost host, String script, String argument) {
+        var action = new RunCommandAction(
+                        List.of("sh", "-c", script, argument),
+                        Optional.empty(),
+                        Duration.ofSeconds(30),
+                        new CommandSideEffect.NoSideEffect())
+                .withOptions(CommandOptions.of(Map.of(), List.of(0)));
+        return answers.computeIfAbsent(
+                new Query(host.name(), action),
+                _ -> read(host, action)
+                        .map(result -> result.stdout().lines().toList())
+                        .orElse(List.of()));
+    }
+
+    /** Runs a command outside the stages. Returns empty if the host is simulated or the command does not succeed. */
+    Optional<CommandResult> read(InventoryHost host, RunCommandAction command) {
+        var action = command.withSideEffect(new CommandSideEffect.NoSideEffect());
+        if (expansion.stages.hasStarted()) {
+            return reader.read(host, action);
+        }
+        return firstStage.results.computeIfAbsent(new Query(host.name(), action), _ -> reader.read(host, action));
+    }
+}

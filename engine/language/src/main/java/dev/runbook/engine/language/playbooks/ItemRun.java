@@ -1,0 +1,743 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.action.ControllerEvaluatedAction;
+import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.RunTimeText;
+import dev.runbook.api.step.StepType;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.LazyMap;
+import dev.runbook.engine.language.Concealment;
+import dev.runbook.engine.language.StepWhenCondition.TaskCondition.HostTask;
+import dev.runbook.engine.language.inventory.InventoryHost;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs one item of a task on one host: evaluates it, writes its step, and applies the keywords that judge its result.
+ * The order is that of {@code TaskExecutor._execute} in ansible-core.
+ */
+final class ItemRun {
+    final Map<String, Object> loopVariables;
+
+    /** The variables of {@code set_fact} or {@code include_vars}. */
+    final Map<String, Object> variables = new HashMap<>();
+
+    final Map<String, Object> facts = new HashMap<>();
+
+    private final TaskRun owner;
+    private final Task task;
+    private final Expansion expansion;
+    private final Stages stages;
+    private final Map<String, Object> locals;
+
+    /** In a forecast, the unknown value that decides whether the item runs. */
+    private Optional<String> doubt;
+
+    /** In a forecast, the unknown value that decides whether the item fails. */
+    private Optional<String> possibleFailure = Optional.empty();
+
+    private Trigger condition;
+    private boolean hasPrivateInput;
+    private Concealment concealment = Concealment.NONE;
+    private Optional<TaskEvaluator.Evaluation> evaluation = Optional.empty();
+    private Optional<HostStep> step = Optional.empty();
+    private long attempts;
+    private Supplier<Map<Object, Object>> result = () -> TaskResults.SKIPPED;
+    private Trigger change = Trigger.NEVER;
+    private boolean hasFailed;
+    private Optional<Problem> failure = Optional.empty();
+    private boolean endsLoop;
+
+    /** What to do after the stage has ended and {@link #pause} has passed. */
+    private Optional<Runnable> continuation = Optional.empty();
+
+    private Duration pause = Duration.ZERO;
+
+    /** Creates an item that also sees the variables {@code earlier} of the previous items. */
+    ItemRun(
+            TaskRun owner,
+            Map<String, Object> loopVariables,
+            Map<String, Object> earlier,
+            Optional<String> doubt,
+            boolean isPrivate) {
+        this.owner = owner;
+        this.loopVariables = loopVariables;
+        this.doubt = doubt;
+        task = owner.task;
+        expansion = owner.expansion;
+        stages = expansion.stages;
+        condition = owner.notification;
+        hasPrivateInput = isPrivate;
+        locals = new HashMap<>(earlier);
+        locals.putAll(exportLoopVariables());
+    }
+
+    /** Returns the loop variables for a scope, in which a private item stays private. */
+    Map<String, Object> exportLoopVariables() {
+        var exported = new HashMap<>(loopVariables);
+        exported.replaceAll((_, value) -> hasPrivateInput ? Variable.ofPrivate(value) : value);
+        return exported;
+    }
+
+    /** Returns what the item does, or empty if it is skipped or could not be evaluated. */
+    Optional<Outcome> findOutcome() {
+        return evaluation.map(TaskEvaluator.Evaluation::outcome);
+    }
+
+    /** Returns the host that executes the item. */
+    InventoryHost getTarget() {
+        return evaluation.flatMap(TaskEvaluator.Evaluation::delegate).orElse(owner.state.host);
+    }
+
+    boolean hasUnknownItem() {
+        return loopVariables.values().stream().anyMatch(Variable.class::isInstance);
+    }
+
+    Optional<String> doubt() {
+        return doubt;
+    }
+
+    Optional<String> possibleFailure() {
+        return possibleFailure;
+    }
+
+    Trigger change() {
+        return change;
+    }
+
+    List<String> listTopics() {
+        return evaluation
+                .map(TaskEvaluator.Evaluation::notifications)
+                .orElseGet(() -> change.isNever()
+                        ? List.of()
+                        : new TaskEvaluator(createScope().withPlaceholders()).listTopics());
+    }
+
+    /** Returns the result, or throws a {@link MissingValueException}. */
+    Map<Object, Object> getResult() {
+        return result.get();
+    }
+
+    /** Returns whether the item has failed, even if the task ignores that. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    Optional<Problem> findFailure() {
+        return failure;
+    }
+
+    boolean endsLoop() {
+        return endsLoop;
+    }
+
+    /** Returns whether the result must stay out of all output. */
+    boolean isPrivate() {
+        if (hasPrivateInput) {
+            return true;
+        }
+        if (!(findOutcome().orElse(null) instanceof Outcome.Command command)) {
+            return concealment == Concealment.ALL_VALUES && (hasFailed || step.isPresent());
+        }
+        var output = step.filter(HostStep::hasResult)
+                .flatMap(done -> done.getResult().command());
+        return concealment == Concealment.ALL_VALUES
+                || (output.isPresent() && CommandModules.hasReadPrivateData(command, output.get()));
+    }
+
+    boolean isWaiting() {
+        return continuation.isPresent();
+    }
+
+    Duration pause() {
+        return pause;
+    }
+
+    void resume() {
+        var next = continuation.orElseThrow();
+        continuation = Optional.empty();
+        pause = Duration.ZERO;
+        try {
+            next.run();
+        } catch (JinjaException e) {
+            failEvaluation(e);
+        }
+    }
+
+    private void continueAfterStage(Duration delay, Runnable next) {
+        pause = delay;
+        continuation = Optional.of(next);
+    }
+
+    void startAfter(Duration delay) {
+        continueAfterStage(delay, this::start);
+        if (delay.isZero()) {
+            resume();
+        }
+    }
+
+    private TaskScope createScope() {
+        return owner.createScope(locals);
+    }
+
+    private void start() {
+        concealment = createScope().findConcealment();
+        if (!checkConditions()) {
+            return;
+        }
+        try {
+            evaluation = Optional.of(
+                    trackPrivateReads(() -> stages.evaluate(task, () -> new TaskEvaluator(createScope()).evaluate())));
+        } catch (MissingValueException e) {
+            forecastUnknownArguments(e.subject());
+            return;
+        }
+        var evaluated = evaluation.get();
+        if (condition.isNever() || (!canEngineDecideCondition(evaluated) && !decideCondition())) {
+            evaluation = Optional.empty();
+            return;
+        }
+        if (!(evaluated.outcome() instanceof Outcome.Meta) && doubt.isEmpty()) {
+            task.findRole().ifPresent(role -> owner.state.startedRoles.add(role.identity()));
+        }
+        attempt(evaluated);
+    }
+
+    private <T> T trackPrivateReads(Supplier<T> work) {
+        int before = expansion.privateReads;
+        try {
+            return work.get();
+        } finally {
+            hasPrivateInput |= expansion.privateReads > before;
+        }
+    }
+
+    private Concealment getConcealment() {
+        return hasPrivateInput ? Concealment.ALL_VALUES : concealment;
+    }
+
+    /** Evaluates {@code when}. Returns false if the item is certain to be skipped. */
+    private boolean checkConditions() {
+        var scope = createScope();
+        int privateReads = expansion.privateReads;
+        for (var written : task.listConditions()) {
+            if (condition.isNever()) {
+                return false;
+            }
+            try {
+                var changes = condition.isCertain() ? scope.findChangeTest(written) : Optional.<Trigger>empty();
+                if (changes.isPresent()) {
+                    condition = changes.get();
+                } else if (!stages.evaluate(task, () -> scope.holds(List.of(written)))) {
+                    return false;
+                }
+            } catch (MissingValueException e) {
+                addDoubt(e.subject());
+                SupportCheck.checkCondition(written);
+            } catch (JinjaException e) {
+                // The message may quote a value.
+                hasPrivateInput |= expansion.privateReads > privateReads;
+                throw e;
+            }
+        }
+        return !condition.isNever();
+    }
+
+    private void addDoubt(String subject) {
+        if (doubt.isEmpty()) {
+            doubt = Optional.of(subject);
+        }
+    }
+
+    /** Returns whether the item is only a step, so that nothing in the interpreter depends on whether it runs. */
+    private boolean canEngineDecideCondition(TaskEvaluator.Evaluation evaluated) {
+        var outcome = evaluated.outcome();
+        boolean isOneStep = outcome instanceof Outcome.Change
+                || outcome instanceof Outcome.Message
+                || (outcome instanceof Outcome.Command command
+                        && command.skipCheck().isEmpty()
+                        && command.fact().isEmpty());
+        // A handler that is not notified leaves its variable as it is.
+        boolean mayKeepVariable = owner.register.isPresent() && !owner.notification.isCertain();
+        return isOneStep
+                && !isJudged(evaluated)
+                && !mayKeepVariable
+                && condition.doubt().isEmpty();
+    }
+
+    /** Waits for the steps on which the item depends. Returns false if the item is skipped. */
+    private boolean decideCondition() {
+        var open = condition;
+        condition = Trigger.ALWAYS;
+        try {
+            return stages.evaluate(task, open::holds);
+        } catch (MissingValueException e) {
+            addDoubt(e.subject());
+            return true;
+        }
+    }
+
+    /** Returns whether the interpreter must see the item's result before any later step runs. */
+    private boolean isJudged(TaskEvaluator.Evaluation evaluated) {
+        return evaluated.ignoresErrors()
+                || evaluated.retries() > 0
+                || owner.state.rescueDepth > 0
+                || owner.isInAlways
+                || task.find("failed_when").isPresent()
+                || TaskLoop.findControl(task, "break_when").isPresent()
+                || (task.find("changed_when").isPresent()
+                        && task.findConstantCondition("changed_when").isEmpty());
+    }
+
+    private void attempt(TaskEvaluator.Evaluation evaluated) {
+        attempts++;
+        step = Optional.empty();
+        switch (evaluated.outcome()) {
+            case Outcome.Include _, Outcome.Meta _, Outcome.Setup _ ->
+                judge(evaluated, TaskResults.createPartial(Map.of()));
+            case Outcome.Passed(var fields) -> judge(evaluated, TaskResults.create(fields));
+            case Outcome.Failure(var _, var fields) -> judge(evaluated, TaskResults.createFailure(fields));
+            case Outcome.Variables(var values, var isFromFile) -> {
+                values.forEach((name, value) -> variables.put(name, toVariable(value)));
+                judge(
+                        evaluated,
+                        isFromFile
+                                ? TaskResults.createPartial(Map.of())
+                                : TaskResults.create(Map.of("ansible_facts", values)));
+            }
+            case Outcome.Message(var text) -> printMessage(evaluated, text);
+            case Outcome.Change(var type, var parameters, var flags, var destination) -> {
+                owner.state.moduleFlags.addAll(flags);
+                var written = write(
+                        createKind(type, evaluated, evaluated.timeout()), parameters, describeEffects(destination));
+                awaitResult(evaluated, written, Trigger.of(written));
+            }
+            case Outcome.Command command when command.skipCheck().isPresent() -> checkPaths(evaluated, command);
+            case Outcome.Command command -> runCommand(evaluated, command);
+        }
+    }
+
+    private Object toVariable(Object value) {
+        if (doubt.isPresent()) {
+            return Variable.unknown(doubt.get(), hasPrivateInput);
+        }
+        return hasPrivateInput ? Variable.ofPrivate(value) : value;
+    }
+
+    private void printMessage(TaskEvaluator.Evaluation evaluated, String text) {
+        var shown = hasPrivateInput ? "a value that comes from a task with `no_log` or from a private file" : text;
+        var action = new ControllerEvaluatedAction.PrintMessage(RunTimeText.of(shown));
+        write(
+                new StepWriter.Kind(ActionStep.MESSAGE, Optional.empty(), false, Optional.empty()),
+                new ActionStep.Parameters(List.of(action)),
+                StepWriter.Effects.NONE);
+        var fields = TaskResults.createPartial(Map.of("msg", text));
+        if (isJudged(evaluated)) {
+            judge(evaluated, fields);
+        } else {
+            acceptWithoutJudgment(() -> fields, Trigger.NEVER);
+        }
+    }
+
+    /** Checks {@code creates} and {@code removes}. Ansible does not count such a task as skipped, so its keywords apply. */
+    private void checkPaths(TaskEvaluator.Evaluation evaluated, Outcome.Command command) {
+        var check = command.skipCheck().orElseThrow();
+        Consumer<StepResult> proceed = found -> {
+            if (found.status() == StepResult.Status.FAILED
+                    || !found.command().map(CommandResult::stdout).orElse("").isEmpty()) {
+                judge(evaluated, TaskResults.ofStep(check, found));
+            } else {
+                addVerdict(Verdict.Status.OK, false);
+                runCommand(evaluated, command);
+            }
+        };
+        var early = readEarly(evaluated, check);
+        if (early.isPresent()) {
+            proceed.accept(early.get());
+            return;
+        }
+        var written = writeCommand(evaluated, check, /* needsOutput= */ true);
+        step = Optional.of(written);
+        continueAfterStage(Duration.ZERO, () -> {
+            if (written.hasResult()) {
+                proceed.accept(written.getResult());
+            } else {
+                addDoubt("the state of the path in `creates` or `removes`");
+                runCommand(evaluated, command);
+            }
+        });
+    }
+
+    private void runCommand(TaskEvaluator.Evaluation evaluated, Outcome.Command command) {
+        command.fact()
+                .ifPresent(
+                        name -> facts.put(name, new Variable(() -> getFact(name), this::isPrivate, Optional.empty())));
+        var early = readEarly(evaluated, command);
+        if (early.isPresent()) {
+            judge(evaluated, TaskResults.ofStep(command, early.get()));
+            return;
+        }
+        var written = writeCommand(
+                evaluated, command, owner.register.isPresent() || command.fact().isPresent() || isJudged(evaluated));
+        awaitResult(evaluated, written, command.purpose() == Outcome.Purpose.PROGRAM ? condition : Trigger.NEVER);
+    }
+
+    private Object getFact(String name) {
+        return LazyMap.lookUp(
+                LazyMap.lookUp(getResult(), "ansible_facts") instanceof Map<?, ?> found ? found : Map.of(), name);
+    }
+
+    /** Performs one of our own reads without a step, if no earlier step can change the answer. */
+    private Optional<StepResult> readEarly(TaskEvaluator.Evaluation evaluated, Outcome.Command command) {
+        if (command.purpose() != Outcome.Purpose.READ
+                || !stages.isUpToDate()
+                || expansion.writer.hasPendingChanges(owner.state.name())
+                || evaluated.retries() > 0
+                || getConcealment() == Concealment.ALL_VALUES) {
+            return Optional.empty();
+        }
+        // The first stage can become a saved plan, so private data is left to a step.
+        return expansion
+                .reads
+                .read(getTarget(), command.action())
+                .filter(output -> !CommandModules.hasReadPrivateData(command, output))
+                .map(StepResult::ofRead);
+    }
+
+    private void awaitResult(TaskEvaluator.Evaluation evaluated, HostStep written, Trigger changes) {
+        step = Optional.of(written);
+        if (isJudged(evaluated)) {
+            continueAfterStage(Duration.ZERO, () -> judge(evaluated, readResult(evaluated, written)));
+        } else {
+            acceptWithoutJudgment(() -> readResult(evaluated, written), changes);
+        }
+    }
+
+    private Map<Object, Object> readResult(TaskEvaluator.Evaluation evaluated, HostStep written) {
+        if (!written.isPending() && !written.hasResult()) {
+            written.finish(runProbe(evaluated));
+            if (!written.hasResult()) {
+                return TaskResults.createUnknown(
+                        evaluated.outcome(), written.createMissingResultError().subject());
+            }
+        }
+        return TaskResults.ofStep(evaluated.outcome(), written.getResult());
+    }
+
+    /** Runs a command for a forecast, if both its author and the user permit that. */
+    private Optional<StepResult> runProbe(TaskEvaluator.Evaluation evaluated) {
+        if (evaluated.outcome() instanceof Outcome.Command command
+                && evaluated.isSafeInCheckMode()
+                && expansion.reader.allowsCommands()
+                && (command.purpose() == Outcome.Purpose.PROGRAM
+                        || (command.purpose() == Outcome.Purpose.REQUEST
+                                && command.action().isObservation()))
+                && doubt.isEmpty()
+                && condition.isCertain()
+                && !isPrivate()) {
+            expansion.hasEstimates = true;
+            return expansion.reads.read(getTarget(), command.action()).map(StepResult::ofRead);
+        }
+        return Optional.empty();
+    }
+
+    /** Finishes an item whose failure would stop the stage. Its result is built only if a later task reads it. */
+    private void acceptWithoutJudgment(Supplier<Map<Object, Object>> fields, Trigger changes) {
+        var declared = task.findConstantCondition("changed_when");
+        change =
+                declared.map(isChanged -> isChanged ? condition : Trigger.NEVER).orElse(changes);
+        result = () -> {
+            if (!condition.holds()) {
+                return TaskResults.SKIPPED;
+            }
+            var found = fields.get();
+            if (declared.isPresent() && TaskResults.isKnown(found)) {
+                found.put("changed", declared.get());
+            }
+            return found;
+        };
+        doubt.ifPresent(subject -> forgetResult(subject, !change.isNever()));
+    }
+
+    /** Applies {@code changed_when}, {@code failed_when} and {@code until} to the result of an attempt. */
+    private void judge(TaskEvaluator.Evaluation evaluated, Map<Object, Object> fields) {
+        result = () -> fields;
+        try {
+            if (evaluated.retries() > 0) {
+                fields.put("attempts", attempts);
+            }
+            var cause = applyKeywords(evaluated, fields);
+            if (evaluated.retries() > 0 && !holds(task.find("until")).orElse(cause.isEmpty())) {
+                if (attempts <= evaluated.retries() && stages.isUpToDate()) {
+                    addVerdict(Verdict.Status.RETRIED, TaskResults.isSet(fields, "changed"));
+                    continueAfterStage(evaluated.delay(), () -> attempt(evaluated));
+                    return;
+                }
+                fields.put("attempts", (long) evaluated.retries());
+                fields.put("failed", true);
+                var reason = task.find("until").isPresent()
+                        ? task.quoteCondition("until") + " is false"
+                        : "the task still fails";
+                cause = Optional.of(reason + " after " + attempts + " attempts"
+                        + cause.map(text -> ": " + text).orElse(""));
+            }
+            boolean isChanged = TaskResults.isSet(fields, "changed");
+            change = isChanged ? Trigger.ALWAYS : Trigger.NEVER;
+            endsLoop = holds(TaskLoop.findControl(task, "break_when")).orElse(false) && doubt.isEmpty();
+            if (cause.isPresent()) {
+                fail(
+                        Refusals.create(step.isPresent() ? "task-failed" : "assertion-failed", cause.get(), ""),
+                        evaluated.ignoresErrors(),
+                        isChanged);
+            } else {
+                addVerdict(Verdict.Status.OK, isChanged);
+            }
+            doubt.ifPresent(subject -> forgetResult(subject, isChanged));
+        } catch (MissingValueException e) {
+            SupportCheck.checkResultKeywords(task);
+            expansion.hasEstimates |= TaskLoop.findControl(task, "break_when").isPresent();
+            forgetResult(e.subject(), task.findConstantCondition("changed_when").orElse(true));
+            if (!evaluated.ignoresErrors()
+                    && (evaluated.retries() > 0
+                            || task.findConstantCondition("failed_when").orElse(true))) {
+                possibleFailure = Optional.of(e.subject());
+            }
+        }
+    }
+
+    /** Sets the fields {@code changed} and {@code failed}. Returns the cause of a failure. */
+    private Optional<String> applyKeywords(TaskEvaluator.Evaluation evaluated, Map<Object, Object> fields) {
+        var keyword = "changed_when";
+        try {
+            holds(task.find(keyword)).ifPresent(isChanged -> fields.put("changed", isChanged));
+            keyword = "failed_when";
+            var fails = holds(task.find(keyword));
+            if (fails.isPresent()) {
+                fields.put("failed", fails.get());
+                fields.put("failed_when_result", fails.get());
+                return fails.get()
+                        ? Optional.of("the condition of `failed_when` is true: " + task.quoteCondition(keyword))
+                        : Optional.empty();
+            }
+        } catch (JinjaException e) {
+            if (!Refusals.isTaskFailure(e) || !stages.hasStarted()) {
+                throw e;
+            }
+            fields.put("failed", true);
+            fields.put(keyword + "_result", e.reason());
+            return Optional.of("cannot evaluate `" + keyword + "`: " + e.reason());
+        }
+        if (!TaskResults.isSet(fields, "failed")) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                evaluated.outcome() instanceof Outcome.Failure requested
+                        ? requested.text()
+                        : step.orElseThrow().getResult().message());
+    }
+
+    /** Evaluates a keyword that can use the item's own result. Returns empty if the task does not have the keyword. */
+    private Optional<Boolean> holds(Optional<YamlValue> keyword) {
+        if (keyword.isEmpty()) {
+            return Optional.empty();
+        }
+        var visible = new HashMap<>(locals);
+        visible.putAll(variables);
+        owner.register.ifPresent(name -> visible.put(name, getResult()));
+        owner.state.moduleFacts.putAll(facts);
+        int privateReads = expansion.privateReads;
+        try {
+            return Optional.of(
+                    stages.evaluate(task, () -> owner.createScope(visible).holds(List.of(keyword.get()))));
+        } catch (JinjaException e) {
+            hasPrivateInput |= expansion.privateReads > privateReads;
+            throw e;
+        }
+    }
+
+    private void addVerdict(Verdict.Status status, boolean isChanged) {
+        if (step.isEmpty() || !step.get().hasResult() || !isJudged(evaluation.orElseThrow())) {
+            return;
+        }
+        var found = step.get().getResult();
+        // A command that has timed out reports no change, but may have made one.
+        boolean isIncomplete = found.status() == StepResult.Status.FAILED
+                && found.command().isEmpty()
+                && task.findConstantCondition("changed_when").orElse(true);
+        stages.addVerdict(new Verdict(step.get().key(), status, isChanged || isIncomplete));
+    }
+
+    /** Handles an error in a template or an argument. Like Ansible's own errors, it can be ignored or rescued. */
+    void failEvaluation(JinjaException error) {
+        concealment = createScope().findConcealment();
+        if (!Refusals.isTaskFailure(error)) {
+            expansion.report(describe(error));
+            addVerdict(Verdict.Status.FAILED, true);
+            suppressFollowOnErrors();
+        } else if (decideCondition()) {
+            result = () -> TaskResults.createFailure(Map.of("msg", error.reason()));
+            fail(error, createScope().mayHaveFlag("ignore_errors", true), step.isPresent());
+            doubt.ifPresent(subject -> forgetResult(subject, false));
+        }
+    }
+
+    private void fail(JinjaException cause, boolean isIgnored, boolean isChanged) {
+        boolean isHandled = isIgnored || owner.state.rescueDepth > 0;
+        addVerdict(isHandled ? Verdict.Status.HANDLED : Verdict.Status.FAILED, isChanged);
+        if (doubt.isPresent()) {
+            possibleFailure = isIgnored ? Optional.empty() : doubt;
+            if (step.isEmpty()) {
+                writeNote("may fail, depending on " + doubt.get(), StepWriter.Effects.NONE);
+            }
+            return;
+        }
+        hasFailed = true;
+        failure = isIgnored ? Optional.empty() : Optional.of(describe(cause));
+        if (!isHandled) {
+            endsLoop = true;
+            if (expansion.failRun(describe(cause))) {
+                suppressFollowOnErrors();
+            }
+        } else if (step.isEmpty()) {
+            // No step reports this failure.
+            expansion.report(describe(cause)
+                    .withHint(isIgnored ? "the task ignores this error" : "a `rescue` section handles this error")
+                    .asWarning());
+        }
+    }
+
+    private Problem describe(JinjaException cause) {
+        return Expansion.describe(cause, task, owner.state.name(), isPrivate() ? Concealment.ALL_VALUES : concealment);
+    }
+
+    /** Lets the search for problems continue, without reports about the variables that this task has not set. */
+    private void suppressFollowOnErrors() {
+        var refused = Refusals.create(Refusals.FOLLOW_ON, "", "");
+        hasFailed = false;
+        failure = Optional.empty();
+        result = () -> {
+            throw refused;
+        };
+        task.listFactNames().forEach(name -> variables.put(name, refused));
+    }
+
+    private void forgetResult(String subject, boolean mayChange) {
+        var unknown = TaskResults.createUnknown(findOutcome().orElseGet(Outcome.Passed::new), subject);
+        result = () -> unknown;
+        change = mayChange ? Trigger.unknown(subject) : Trigger.NEVER;
+    }
+
+    /** Lists an item whose arguments a forecast does not know, and checks as much of it as possible. */
+    private void forecastUnknownArguments(String subject) {
+        var module = task.getModule();
+        var guess = trackPrivateReads(() -> SupportCheck.checkTask(createScope()));
+        boolean onlyReads = module.matches("set_fact|include_vars|debug|assert|fail")
+                || (guess.orElse(null) instanceof Outcome.Command command && command.purpose() == Outcome.Purpose.READ);
+        task.listFactNames().forEach(name -> variables.put(name, Variable.unknown(subject, hasPrivateInput)));
+        if (guess.orElse(null) instanceof Outcome.Command command) {
+            command.fact().ifPresent(name -> facts.put(name, Variable.unknown(subject, hasPrivateInput)));
+        }
+        // Such a task may define any variable.
+        expansion.hasEstimates |= module.matches("include_.*|meta|setup")
+                || task.listFactNames().stream().anyMatch(name -> name.contains("{"));
+        expansion.mayUseAnyHost |= task.includes("tasks|role");
+        possibleFailure = Optional.of(subject);
+        forgetResult(
+                subject,
+                task.findConstantCondition("changed_when")
+                        .orElse(!onlyReads || task.find("changed_when").isPresent()));
+        if (module.equals("set_fact")) {
+            return;
+        }
+        boolean mayWriteOnController =
+                module.equals("fetch") || task.findInherited("delegate_to").isPresent() || isLocal(owner.state.host);
+        var effects = new StepWriter.Effects(
+                true, mayWriteOnController ? Optional.of(PlaybookFiles.ANYWHERE) : Optional.empty());
+        var written =
+                writeNote("known during the run: needs " + subject, onlyReads ? StepWriter.Effects.NONE : effects);
+        step = Optional.of(written);
+        result = () -> {
+            throw written.createMissingResultError();
+        };
+    }
+
+    private static boolean isLocal(InventoryHost host) {
+        return host.connection() instanceof HostConnectionConfig.LocalConnection;
+    }
+
+    private StepWriter.Effects describeEffects(Optional<String> destination) {
+        if (!isLocal(getTarget()) && !task.getModule().equals("fetch")) {
+            return new StepWriter.Effects(true, Optional.empty());
+        }
+        var path = destination
+                .filter(text -> text.matches("/\\p{Print}*"))
+                .map(Path::of)
+                .orElse(PlaybookFiles.ANYWHERE);
+        return new StepWriter.Effects(true, Optional.of(path.normalize()));
+    }
+
+    private StepWriter.Kind createKind(
+            StepType<?> type, TaskEvaluator.Evaluation evaluated, Optional<Duration> timeout) {
+        return new StepWriter.Kind(type, evaluated.delegate().map(InventoryHost::name), isJudged(evaluated), timeout);
+    }
+
+    private HostStep writeCommand(TaskEvaluator.Evaluation evaluated, Outcome.Command command, boolean needsOutput) {
+        var action = command.action();
+        if (needsOutput) {
+            action = action.withOptions(action.options().orElseThrow().withResultName(expansion.createResultName()));
+        }
+        var effects =
+                command.purpose() == Outcome.Purpose.READ ? StepWriter.Effects.NONE : describeEffects(Optional.empty());
+        return write(
+                createKind(ActionStep.COMMAND, evaluated, Optional.empty()),
+                new ActionStep.Parameters(List.of(action)),
+                effects);
+    }
+
+    private HostStep writeNote(String note, StepWriter.Effects effects) {
+        var kind = new StepWriter.Kind(
+                effects.affectsReads() ? ActionStep.UNKNOWN : ActionStep.CHECK,
+                Optional.empty(),
+                false,
+                Optional.empty());
+        return write(kind, new ActionStep.Parameters(List.of()), effects, Optional.of(note));
+    }
+
+    private HostStep write(StepWriter.Kind kind, Record parameters, StepWriter.Effects effects) {
+        return write(
+                kind,
+                parameters,
+                effects,
+                doubt.map(subject -> "known during the run: whether this step runs depends on " + subject));
+    }
+
+    private HostStep write(
+            StepWriter.Kind kind, Record parameters, StepWriter.Effects effects, Optional<String> uncertainty) {
+        var name = new TaskLoop(createScope()).describe(loopVariables, getConcealment());
+        var position = task.own().position();
+        var part =
+                new HostStep(owner.state.name(), "\"" + name + "\" (" + position.file() + ":" + position.line() + ")");
+        var triggers = condition.resolve().steps().stream()
+                .map(cause -> new HostTask.Cause(cause.key().step(), cause.host, cause.task))
+                .toList();
+        var hostTask = new HostTask(triggers, uncertainty, getConcealment());
+        expansion.writer.add(new StepWriter.Entry(
+                part,
+                kind,
+                attempts > 1 ? name + " (attempt " + attempts + ")" : name,
+                task.getCall().key(),
+                parameters,
+                hostTask,
+                effects));
+        return part;
+    }
+}

@@ -1,0 +1,120 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.model.CommandResult;
+import dev.runbook.engine.jinja.LazyMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Builds the values that {@code register} stores, with the fields of Ansible's TaskExecutor. */
+final class TaskResults {
+    static final Map<Object, Object> SKIPPED =
+            new TreeMap<>(Map.of("changed", false, "skipped", true, "skip_reason", "Conditional result was False"));
+
+    /** The fields that Ansible's result of a command has in addition. */
+    static final List<String> UNAVAILABLE_COMMAND_FIELDS = List.of("start", "end", "delta");
+
+    private TaskResults() {}
+
+    /** Returns false for the result of {@link #createUnknown}. */
+    static boolean isKnown(Map<Object, Object> result) {
+        return !(result instanceof LazyMap);
+    }
+
+    static boolean isSet(Map<Object, Object> result, String flag) {
+        return Boolean.TRUE.equals(result.get(flag));
+    }
+
+    static Map<Object, Object> create(Map<String, Object> fields) {
+        var result = new LinkedHashMap<Object, Object>();
+        result.put("changed", false);
+        result.put("failed", false);
+        // A replay must see the fields in the same order.
+        result.putAll(new TreeMap<>(fields));
+        return result;
+    }
+
+    static Map<Object, Object> createFailure(Map<String, Object> fields) {
+        var result = create(fields);
+        result.put("failed", true);
+        return result;
+    }
+
+    /** Creates the result of a module for which Ansible has further fields. Reading such a field is refused. */
+    static Map<Object, Object> createPartial(Map<String, Object> fields) {
+        var result = create(fields);
+        result.putIfAbsent(LazyMap.UNAVAILABLE_KEYS, List.of("*"));
+        return result;
+    }
+
+    /** Returns the exit status and the output of a command as fields. */
+    static Map<String, Object> describeOutput(CommandResult output) {
+        return Map.of(
+                "rc",
+                (long) output.code(),
+                "stdout",
+                output.stdout(),
+                "stdout_lines",
+                output.stdout().lines().toList(),
+                "stderr",
+                output.stderr(),
+                "stderr_lines",
+                output.stderr().lines().toList());
+    }
+
+    static Map<Object, Object> ofStep(Outcome outcome, StepResult step) {
+        if (step.status() == StepResult.Status.SKIPPED) {
+            return new LinkedHashMap<>(SKIPPED);
+        }
+        var fields = new HashMap<>(step.outputs());
+        boolean hasFailed = step.status() == StepResult.Status.FAILED;
+        if (hasFailed) {
+            fields.put("msg", step.message());
+        }
+        if (outcome instanceof Outcome.Command command) {
+            fields.put("changed", command.purpose() == Outcome.Purpose.PROGRAM && !hasFailed);
+            step.command().map(command.fields()).ifPresent(fields::putAll);
+        } else {
+            fields.put("changed", step.status() == StepResult.Status.CHANGED);
+            step.command().map(TaskResults::describeOutput).ifPresent(fields::putAll);
+        }
+        return hasFailed ? createFailure(fields) : createPartial(fields);
+    }
+
+    /** Returns a result for a forecast. Its fields are unknown, but those that no run would supply are refused now. */
+    static Map<Object, Object> createUnknown(Outcome outcome, String subject) {
+        var shape = new HashMap<Object, Object>();
+        if (outcome instanceof Outcome.Command command && command.purpose() == Outcome.Purpose.PROGRAM) {
+            shape.put(LazyMap.UNAVAILABLE_KEYS, UNAVAILABLE_COMMAND_FIELDS);
+        } else if (outcome instanceof Outcome.Change change
+                && change.type().outputs().isEmpty()) {
+            shape.putAll(createPartial(Map.of("stdout", "", "stdout_lines", "", "stderr", "", "stderr_lines", "")));
+        }
+        Function<Object, Object> fields = key -> {
+            var _ = LazyMap.lookUp(shape, key);
+            throw MissingValueException.unknown(subject);
+        };
+        return new LazyMap(List.of("changed", "failed", "skipped"), fields, fields);
+    }
+
+    /** Combines the results of the items of a loop. */
+    static Map<Object, Object> ofLoop(List<Map<Object, Object>> items) {
+        var all = new LinkedHashMap<Object, Object>();
+        boolean isSkipped = items.stream().allMatch(item -> isSet(item, "skipped"));
+        all.put("results", items);
+        all.put("skipped", isSkipped);
+        all.put("changed", items.stream().anyMatch(item -> isSet(item, "changed")));
+        if (items.isEmpty()) {
+            all.put("skipped_reason", "No items in the list");
+        } else if (items.stream().anyMatch(item -> isSet(item, "failed"))) {
+            all.put("failed", true);
+            all.put("msg", "One or more items failed");
+        } else {
+            all.put("msg", isSkipped ? "All items skipped" : "All items completed");
+        }
+        return all;
+    }
+}
