@@ -17,7 +17,7 @@ final class RetainedPathArchiver {
      * Archives the paths that the given steps retained, and reports any that remain. The caller must hold the host
      * locks.
      *
-     * @param steps the first steps of the plan, which have finished and can no longer be rolled back
+     * @param steps consecutive steps of the plan, which have finished and can no longer be rolled back
      */
     static void archive(List<RunPlan.Step> steps, NodeSet fleet, NodeLockRequest claim, RunObserver observer) {
         var hosts = fleet.nodes().keySet().stream()
