@@ -1,16 +1,16 @@
 package dev.runbook.cli;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.util.List;
-import java.nio.file.Files;
-import java.io.IOException;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.LocalHostInventory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Sends SIGKILL to the CLI when a stage has finished, and only the host has its result. */
@@ -30,13 +30,16 @@ class KilledBetweenStagesTest {
                     - shell: echo {{ stamp.stdout }} >>/var/lib/used
                 """);
         var cli = new CliRunner(directory.resolve("state"));
-        var killed = cli.runAndKillAfter(END_OF_FIRST_STEP, List.of("apply", playbook.toString(), "-i", inventory, "--yes", "--json"));
+        var killed = cli.runAndKillAfter(
+                END_OF_FIRST_STEP, List.of("apply", playbook.toString(), "-i", inventory, "--yes", "--json"));
         assertThat(killed.stdout().lines().toList().getLast()).contains("\"type\":\"step-ended\"");
         assertThat(directory.resolve("disk/used")).doesNotExist();
 
         var resumed = cli.run("resume", killed.runId(), "--yes");
 
         assertThat(resumed.exitCode()).as("%s", resumed).isZero();
-        assertThat(Files.readAllLines(directory.resolve("disk/used"))).hasSize(1).isEqualTo(Files.readAllLines(directory.resolve("disk/created")));
+        assertThat(Files.readAllLines(directory.resolve("disk/used")))
+                .hasSize(1)
+                .isEqualTo(Files.readAllLines(directory.resolve("disk/created")));
     }
 }

@@ -1,24 +1,9 @@
 package dev.runbook.embedded;
 
-import java.util.function.Predicate;
-import java.nio.file.Files;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
-import dev.runbook.engine.transport.NodeSet;
-import java.util.List;
-import dev.runbook.api.model.Problem;
-import java.util.Optional;
-import dev.runbook.engine.runtime.journal.RunEvent;
-import dev.runbook.engine.runtime.execute.RunCancellationSignal;
-import java.io.IOException;
-import java.time.Clock;
-import org.junit.jupiter.api.BeforeEach;
-import dev.runbook.engine.formats.text.Secrets;
-import dev.runbook.engine.runtime.execute.RunOutcome;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.Engine;
 import dev.runbook.engine.controller.PreviousRun;
@@ -30,8 +15,23 @@ import dev.runbook.engine.controller.RunStore;
 import dev.runbook.engine.controller.TakeoverResult;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.formats.text.Secrets;
+import dev.runbook.engine.runtime.execute.RunCancellationSignal;
+import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction.UserDecision;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.transport.NodeSet;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
@@ -147,7 +147,9 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
                 case TAKE_OVER -> {
                     var taken = takeOver(RecoveryRequest.Purpose.ROLLBACK);
                     if (!taken.plan().hasLastStage()) {
-                        assertThatThrownBy(() -> resume(taken)).isInstanceOf(UsageException.class).hasMessageContaining("rollback " + run);
+                        assertThatThrownBy(() -> resume(taken))
+                                .isInstanceOf(UsageException.class)
+                                .hasMessageContaining("rollback " + run);
                     }
                     if (taken.plan().hasLastStage() && crash.number() % 2 == 0) {
                         assertApplied(resume(taken));
@@ -165,30 +167,38 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
         assertRolledBack(uninterrupted.outcome());
         assertLogs("work", "undo work", "uncordon");
 
-        return createTests(engine.findRun(uninterrupted.run()).events(), RunEvent.RollbackBegan.class, (crash, recovery) -> {
-            applyUntil(FAILING, crash);
-            var outcome = switch (recovery) {
-                case RESUME -> resume(findLocally());
-                case ROLL_BACK -> rollBack(findLocally());
-                case TAKE_OVER -> rollBack(takeOver(RecoveryRequest.Purpose.ROLLBACK));
-            };
-            assertRolledBack(outcome);
-            if (recovery == Recovery.TAKE_OVER) {
-                assertThat(outcome).asString().contains("`always` may be unfinished");
-            } else {
-                assertLogs("work", "undo work", "uncordon");
-            }
-        });
+        return createTests(
+                engine.findRun(uninterrupted.run()).events(), RunEvent.RollbackBegan.class, (crash, recovery) -> {
+                    applyUntil(FAILING, crash);
+                    var outcome = switch (recovery) {
+                        case RESUME -> resume(findLocally());
+                        case ROLL_BACK -> rollBack(findLocally());
+                        case TAKE_OVER -> rollBack(takeOver(RecoveryRequest.Purpose.ROLLBACK));
+                    };
+                    assertRolledBack(outcome);
+                    if (recovery == Recovery.TAKE_OVER) {
+                        assertThat(outcome).asString().contains("`always` may be unfinished");
+                    } else {
+                        assertLogs("work", "undo work", "uncordon");
+                    }
+                });
     }
 
     @Test
     void repeatsCommandWhoseHiddenOutputIsLostOnlyWithConsent() throws Exception {
-        applyUntil(SUCCEEDING.replace("register: joined", "register: joined\n      no_log: true"), event -> event instanceof RunEvent.StepEnded ended && ended.step() == 2, false);
+        applyUntil(
+                SUCCEEDING.replace("register: joined", "register: joined\n      no_log: true"),
+                event -> event instanceof RunEvent.StepEnded ended && ended.step() == 2,
+                false);
 
-        assertThat(resume(findLocally())).isInstanceOf(RunOutcome.InterruptedOutcome.class).asString().contains("resume " + run + " --assume-not-done 3:a --assume-not-done 3:b");
+        assertThat(resume(findLocally()))
+                .isInstanceOf(RunOutcome.InterruptedOutcome.class)
+                .asString()
+                .contains("resume " + run + " --assume-not-done 3:a --assume-not-done 3:b");
         assertLogs("create", "join");
 
-        assertThat(resume(findLocally(), new UserDecision(2, "a", false), new UserDecision(2, "b", false))).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        assertThat(resume(findLocally(), new UserDecision(2, "a", false), new UserDecision(2, "b", false)))
+                .isInstanceOf(RunOutcome.SuccessOutcome.class);
         assertLogs("create", "join", "join");
         assertThat(directory.resolve("b/result")).hasContent("token-b 1");
     }
@@ -215,7 +225,8 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
                 """).outcome();
 
         assertRolledBack(outcome);
-        assertThat(directory.resolve("a").toFile().list()).containsExactlyInAnyOrder("config", "loaded", "log", "report");
+        assertThat(directory.resolve("a").toFile().list())
+                .containsExactlyInAnyOrder("config", "loaded", "log", "report");
     }
 
     @Test
@@ -233,9 +244,14 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
 
     @Test
     void runsAlwaysAfterFailedUndoAndDoesNotRepeatThatUndo() throws Exception {
-        var outcome = apply(FAILING.replace("undo work >>{{ home }}/log", "undo work >>{{ home }}/log; test {{ inventory_hostname }} = a")).outcome();
+        var outcome = apply(FAILING.replace(
+                        "undo work >>{{ home }}/log", "undo work >>{{ home }}/log; test {{ inventory_hostname }} = a"))
+                .outcome();
 
-        assertThat(outcome).isInstanceOfSatisfying(RunOutcome.ManualInterventionOutcome.class, stuck -> assertThat(stuck.unreachable()).isEmpty());
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        RunOutcome.ManualInterventionOutcome.class,
+                        stuck -> assertThat(stuck.unreachable()).isEmpty());
         assertLogs("work", "undo work", "uncordon");
         assertThat(directory.resolve("a/loaded")).hasContent("old");
         assertThat(directory.resolve("b/config")).hasContent("new");
@@ -263,7 +279,10 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
                     - shell: exit {{ first.stdout }}
                 """).outcome();
 
-        assertThat(outcome).isInstanceOfSatisfying(RunOutcome.StoppedAtCheckpointOutcome.class, stopped -> assertThat(stopped.paused()).isFalse());
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        RunOutcome.StoppedAtCheckpointOutcome.class,
+                        stopped -> assertThat(stopped.paused()).isFalse());
         assertThat(directory.resolve("a/config")).hasContent("new");
     }
 
@@ -271,13 +290,18 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
     private List<DynamicTest> createTests(List<RunEvent> events, Class<? extends RunEvent> first, Scenario scenario) {
         var root = directory;
         var tests = new ArrayList<DynamicTest>();
-        for (int number = events.stream().map(RunEvent::getClass).toList().indexOf(first) + 1; number < events.size(); number++) {
+        for (int number = events.stream().map(RunEvent::getClass).toList().indexOf(first) + 1;
+                number < events.size();
+                number++) {
             var event = events.get(number - 1);
-            boolean triesAll = isBoundary(event) || isBoundary(events.get(number)) || "every".equals(System.getProperty("crash.points"));
+            boolean triesAll = isBoundary(event)
+                    || isBoundary(events.get(number))
+                    || "every".equals(System.getProperty("crash.points"));
             for (boolean isBefore : isBoundary(event) ? List.of(true, false) : List.of(false)) {
                 var crash = new Crash(number, isBefore);
                 for (var recovery : triesAll ? List.of(Recovery.values()) : List.of(Recovery.values()[number % 3])) {
-                    var name = recovery + (isBefore ? "-before-" : "-after-") + number + "-" + event.getClass().getSimpleName();
+                    var name = recovery + (isBefore ? "-before-" : "-after-") + number + "-"
+                            + event.getClass().getSimpleName();
                     tests.add(DynamicTest.dynamicTest(name, () -> {
                         directory = Files.createDirectory(root.resolve(name));
                         createEngine();
@@ -291,7 +315,9 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
     }
 
     private static boolean isBoundary(RunEvent event) {
-        return event instanceof RunEvent.StagePlanned || event instanceof RunEvent.RollbackBegan || event instanceof RunEvent.RunEnded;
+        return event instanceof RunEvent.StagePlanned
+                || event instanceof RunEvent.RollbackBegan
+                || event instanceof RunEvent.RunEnded;
     }
 
     private void applyUntil(String playbook, Crash crash) throws Exception {
@@ -348,7 +374,17 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
 
     private PreviousRun takeOver(RecoveryRequest.Purpose purpose) throws Exception {
         engine = new Engine(RunStore.forDirectory(directory.resolve("second")), engine.connector(), Clock.systemUTC());
-        var result = engine.takeOver(new RecoveryRequest(purpose, run, createRequest(), Secrets.NONE, Optional.of("b"), Optional.empty(), false, List.of()), this);
+        var result = engine.takeOver(
+                new RecoveryRequest(
+                        purpose,
+                        run,
+                        createRequest(),
+                        Secrets.NONE,
+                        Optional.of("b"),
+                        Optional.empty(),
+                        false,
+                        List.of()),
+                this);
         assertThat(result).as("%s", messages).isInstanceOf(TakeoverResult.AvailableRun.class);
         return ((TakeoverResult.AvailableRun) result).run();
     }
@@ -380,7 +416,9 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
             var log = readLog(host);
             assertThat(log).doesNotHaveDuplicates();
             for (var command : List.of("create", "join", "work")) {
-                assertThat(log.contains("undo " + command)).as("undo of %s in %s", command, log).isEqualTo(log.contains(command));
+                assertThat(log.contains("undo " + command))
+                        .as("undo of %s in %s", command, log)
+                        .isEqualTo(log.contains(command));
             }
         }
     }

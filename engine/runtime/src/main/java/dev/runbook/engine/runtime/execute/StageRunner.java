@@ -264,10 +264,12 @@ final class StageRunner {
         var problems =
                 new ArrayList<>(log.state().pass().map(RollbackPass::problems).orElse(List.of()));
         problem.ifPresent(problems::add);
-if (log.state().pass().isPresent()) {
- // The source may have planned no cleanup steps for these hosts.
- listUnavailableHosts().forEach((host, cause) -> problems.add("`always` could not run on " + host + ": " + cause.failure().summary()));
-}
+        if (log.state().pass().isPresent()) {
+            // The source may have planned no cleanup steps for these hosts.
+            listUnavailableHosts()
+                    .forEach((host, cause) -> problems.add("`always` could not run on " + host + ": "
+                            + cause.failure().summary()));
+        }
         return new RollbackPass(
                 answer.floor(), getPlan().stages().size(), answer.resultsLength(), answer.verdicts(), problems);
     }
