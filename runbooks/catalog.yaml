@@ -14,6 +14,7 @@ One member is broken:
 Backups:
   backup: You need a snapshot in a local file.
   backup-offsite: You need an encrypted backup that includes host files.
+  continuous-backup: You want to be able to undo any change of a week.
   drill: You want to test that a snapshot can be restored.
 Maintenance:
   make-room: Writes fail with "database space exceeded".
