@@ -8,7 +8,7 @@ name: Create a snapshot of a point in time
 hosts: etcd
 
 inputs:
-  snapshot: {type: path, description: 'Snapshot from before the point in time, or a backup store from which that snapshot is selected'}
+  snapshot: {type: path, required: false, description: 'Snapshot or backup store from before the point in time. Default: the continuous backup'}
   until: {type: string, default: latest, description: 'Last revision to keep, a time with an offset, or `latest`'}
   to: {type: string, description: Local file to create. The file must not exist}
   allow: {type: list, default: [], description: 'Codes of problems to accept, as shown in the error messages'}

@@ -68,6 +68,7 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     private TestClusterNode first;
     private TestClusterNode last;
     private WriteLedger ledger;
+    private String archiveRun = "";
 
     /** Whether the cluster has passed its last check. If not, the remaining stages fail without waiting for it. */
     private boolean intact = true;
@@ -111,6 +112,14 @@ class SystemdLifeTest implements CompletionCheck.Subject {
             assertThat(ControlPlaneState.readLocks(members)).isEqualTo(members.sameForAllNodes(""));
             intact = true;
         }
+    }
+
+    /** The archiver then runs during all upgrades, membership changes and restores. */
+    @Test
+    @Order(0)
+    @Completes("continuous-backup")
+    void startsContinuousBackup() {
+        archiveRun = apply("continuous-backup", "min_free_percent=0").runId();
     }
 
     @Test
@@ -379,6 +388,31 @@ class SystemdLifeTest implements CompletionCheck.Subject {
 
         // The remaining member has no quorum, so no safety snapshot can be taken.
         apply("restore", "snapshot=" + snapshot, "allow=no-safety-snapshot");
+        ledger.acceptRestore(fleet, kept, firstLost, lastLost);
+    }
+
+    @Test
+    @Order(13)
+    void restoresFromContinuousBackupAndKeepsItAfterRevert() {
+        if (archiveRun.isEmpty()) {
+            startsContinuousBackup();
+        }
+        // A run that the timer has already begun may have missed the last restore.
+        runOnAll("systemctl start runbook-etcd-archive || :; systemctl start runbook-etcd-archive");
+        ledger.awaitWrite();
+        long kept = ledger.awaitWrite();
+        long revision = members.revision();
+        long firstLost = ledger.awaitWrite();
+        var revert = new ArrayList<>(List.of("revert", archiveRun, "-y"));
+        revert.addAll(members.connectionArguments(LoginAccount.OPS));
+        program().run(revert).expect(ExitCode.DONE);
+        assertThat(runOnAll("systemctl list-timers --all | grep etcd-archive || find /etc -name '*etcd-archive*'"))
+                .isEqualTo(members.sameForAllNodes(""));
+        long lastLost = ledger.awaitWrite();
+
+        var restored = apply("restore", "until=" + revision);
+
+        assertThat(restored.stdout()).contains("/var/lib/runbook-etcd-archive/log-");
         ledger.acceptRestore(fleet, kept, firstLost, lastLost);
     }
 

@@ -38,6 +38,7 @@ class ProveByNameTest {
                 "replace-member",
                 "remove-member",
                 "backup-offsite",
+                "continuous-backup",
                 "install-etcdutl",
                 "upgrade-etcd",
                 "downgrade-etcd",

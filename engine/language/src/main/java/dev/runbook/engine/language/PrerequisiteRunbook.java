@@ -52,7 +52,7 @@ public record PrerequisiteRunbook(InputDeclaration input, RunbookLoadRequest req
 
     private static List<InputDeclaration> findInputsToCreate(RunbookLoadResult.LoadedRunbook loaded) {
         var missing = RunbookLoader.findMissingInputs(loaded);
-        return missing.stream().anyMatch(InputDeclaration::mustBeProvided)
+        return missing.stream().anyMatch(input -> input.mustBeProvided() && !input.needsDerivedFile(loaded.inputs()))
                 ? List.of()
                 : loaded.runbook().inputs().stream()
                         .filter(input -> missing.contains(input) || input.needsDerivedFile(loaded.inputs()))

@@ -1,16 +1,18 @@
 package dev.runbook.etcd.cluster.archive;
 
+import dev.runbook.etcd.core.history.RecoveryTarget;
+import dev.runbook.etcd.core.wal.WriteAheadLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import dev.runbook.etcd.core.history.RecoveryTarget;
-import dev.runbook.etcd.core.wal.WriteAheadLog;
+import java.util.function.Consumer;
+
 /**
  * The archived logs of all members that share one Raft history. A restore starts a new timeline, and so does an etcd
  * that comes back empty.
@@ -35,7 +37,8 @@ public final class Timeline {
         for (var log : oldestFirst) {
             var timeline = timelines.stream()
                     .filter(candidate -> candidate.canInclude(log))
-                    .min(Comparator.comparingLong(candidate -> candidate.measureDistance(log.marks().getFirst())))
+                    .min(Comparator.comparingLong(
+                            candidate -> candidate.measureDistance(log.marks().getFirst())))
                     .orElseGet(Timeline::new);
             if (timeline.logs.isEmpty()) {
                 timelines.add(timeline);
@@ -52,13 +55,17 @@ public final class Timeline {
     private boolean canInclude(ArchivedLog log) {
         var first = log.marks().getFirst();
         return first.clusterId() == clusterId()
-                && marks.stream().noneMatch(mark -> mark.memberId() == first.memberId()
-                        && (mark.index() > first.index() || mark.revision() > first.revision()));
+                && marks.stream()
+                        .noneMatch(mark -> mark.memberId() == first.memberId()
+                                && (mark.index() > first.index() || mark.revision() > first.revision()));
     }
 
     /** Returns the number of entries between a mark and the mark of this timeline that is closest in time. */
     private long measureDistance(ArchiveMark other) {
-        var closest = Collections.min(marks, Comparator.comparing(mark -> Duration.between(mark.time(), other.time()).abs()));
+        var closest = Collections.min(
+                marks,
+                Comparator.comparing(
+                        mark -> Duration.between(mark.time(), other.time()).abs()));
         return Math.abs(closest.index() - other.index());
     }
 
@@ -71,16 +78,33 @@ public final class Timeline {
         return marks.getLast().revision();
     }
 
+    /** Returns the time at which an archiver last saw this history. */
+    public Instant lastTime() {
+        return marks.getLast().time();
+    }
+
+    /** Returns the ID of the member from which one of the {@link #snapshots} was taken. */
+    public long getMemberId(ArchivedFile.Snapshot snapshot) {
+        var log = logs.stream()
+                .filter(each -> each.snapshots().contains(snapshot))
+                .findFirst()
+                .orElseThrow();
+        return log.marks().getFirst().memberId();
+    }
+
     /** Returns the snapshots of all members, oldest first. */
     public List<ArchivedFile.Snapshot> snapshots() {
-        return logs.stream().flatMap(log -> log.snapshots().stream())
-                .sorted(Comparator.comparingLong(ArchivedFile.Snapshot::index).thenComparing(ArchivedFile.Snapshot::time))
+        return logs.stream()
+                .flatMap(log -> log.snapshots().stream())
+                .sorted(Comparator.comparingLong(ArchivedFile.Snapshot::index)
+                        .thenComparing(ArchivedFile.Snapshot::time))
                 .toList();
     }
 
     /** Returns the segments of all members, by their first index. Those of different members overlap. */
     public List<ArchivedFile.Segment> segments() {
-        return logs.stream().flatMap(log -> log.segments().stream())
+        return logs.stream()
+                .flatMap(log -> log.segments().stream())
                 .sorted(Comparator.comparingLong(ArchivedFile.Segment::firstIndex))
                 .toList();
     }
@@ -88,13 +112,19 @@ public final class Timeline {
     /** Returns an index before the target, usually by less than a segment, or empty if the archive begins later. */
     public OptionalLong findIndexBefore(RecoveryTarget target) {
         return marks.stream()
-                .filter(mark -> target instanceof RecoveryTarget.Time(var time) ? mark.time().isBefore(time) : !mark.isAtOrAfter(target))
-                .mapToLong(ArchiveMark::index).max();
+                .filter(mark -> target instanceof RecoveryTarget.Time(var time)
+                        ? mark.time().isBefore(time)
+                        : !mark.isAtOrAfter(target))
+                .mapToLong(ArchiveMark::index)
+                .max();
     }
 
     /** Returns an index at or after the target, usually by less than a segment, or empty if no archiver has seen the target. */
     public OptionalLong findIndexAfter(RecoveryTarget target) {
-        return marks.stream().filter(mark -> mark.isAtOrAfter(target)).mapToLong(ArchiveMark::index).min();
+        return marks.stream()
+                .filter(mark -> mark.isAtOrAfter(target))
+                .mapToLong(ArchiveMark::index)
+                .min();
     }
 
     /**
@@ -105,13 +135,15 @@ public final class Timeline {
      * @return a log without gaps, or empty if no member continues the index. The log consists of complete segments, so it
      *     may have more entries than requested. It ends early at a gap that all members have.
      */
-    public Optional<WriteAheadLog> read(long afterIndex, long lastIndex, SegmentLoader loader, Consumer<String> failures) {
+    public Optional<WriteAheadLog> read(
+            long afterIndex, long lastIndex, SegmentLoader loader, Consumer<String> failures) {
         WriteAheadLog joined = null;
         long reach = afterIndex;
         var untried = new ArrayList<>(logs);
         while (!untried.isEmpty() && (joined == null || reach < lastIndex)) {
             long from = reach;
-            var log = Collections.max(untried, Comparator.comparingLong(each -> Math.min(lastIndex, each.findCertainReach(from))));
+            var log = Collections.max(
+                    untried, Comparator.comparingLong(each -> Math.min(lastIndex, each.findCertainReach(from))));
             untried.remove(log);
             var part = readPart(log, from, lastIndex, loader, failures);
             if (part.isEmpty() || (joined != null && part.get().lastSpan().lastIndex() <= reach)) {
@@ -119,7 +151,8 @@ public final class Timeline {
             }
             var longer = joined == null ? part : joined.continueWith(part.get());
             if (longer.isEmpty()) {
-                failures.accept("the log in " + log.host() + ":" + log.directory() + " has another history than the other archived logs");
+                failures.accept("the log in " + log.host() + ":" + log.directory()
+                        + " has another history than the other archived logs");
                 continue;
             }
             joined = longer.get();
@@ -147,7 +180,9 @@ public final class Timeline {
             return Optional.empty();
         }
         var entries = new WriteAheadLog(loaded);
-        entries.damage().ifPresent(damage -> failures.accept("the log in " + log.host() + ":" + log.directory() + " has " + damage));
+        entries.damage()
+                .ifPresent(damage ->
+                        failures.accept("the log in " + log.host() + ":" + log.directory() + " has " + damage));
         return entries.selectCommitted(afterIndex, applied);
     }
 
@@ -162,7 +197,8 @@ public final class Timeline {
             reach = findReach(snapshot.index(), loader, failures);
             for (var mark : marks.reversed()) {
                 if (mark.index() <= reach && mark.revision() >= snapshot.revision() && hasSegmentAt(snapshot.index())) {
-                    windows.add(new RecoverableWindow(snapshot.revision(), mark.revision(), snapshot.time(), mark.time()));
+                    windows.add(
+                            new RecoverableWindow(snapshot.revision(), mark.revision(), snapshot.time(), mark.time()));
                     break;
                 }
             }
@@ -182,7 +218,9 @@ public final class Timeline {
                 next = log.findCertainReach(next);
             }
             if (next == reach) {
-                next = read(reach, reach + 1, loader, failures).map(log -> log.lastSpan().lastIndex()).orElse(reach);
+                next = read(reach, reach + 1, loader, failures)
+                        .map(log -> log.lastSpan().lastIndex())
+                        .orElse(reach);
             }
             if (next == reach) {
                 break;

@@ -3,6 +3,7 @@ package dev.runbook.etcd.cluster.wal;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.archive.ClusterArchive;
 import dev.runbook.etcd.cluster.client.MemberDialer;
 import dev.runbook.etcd.cluster.client.MemberUnreachableException;
 import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** The write-ahead logs on the hosts of a cluster, including those that earlier restores retained. Changes nothing. */
 public final class ClusterLogs {
@@ -38,6 +40,8 @@ public final class ClusterLogs {
     private final ClusterFacts cluster;
     private final Map<MemberLog, WalReach> logs = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
+    private final ClusterArchive archive;
+    private final ArchiveReader archiveReader;
 
     /** Finds the logs, without downloading them yet. */
     public ClusterLogs(NodeSet fleet, ClusterFacts cluster) {
@@ -46,6 +50,23 @@ public final class ClusterLogs {
         for (var host : cluster.hosts().values()) {
             host.member().ifPresent(member -> addLogs(host, member));
         }
+        archive = ClusterArchive.list(fleet, cluster);
+        archiveReader = new ArchiveReader(
+                archive,
+                logs.keySet().stream().filter(log -> log.copy().isEmpty()).toList(),
+                countMembers());
+    }
+
+    public ClusterArchive archive() {
+        return archive;
+    }
+
+    public ArchiveReader archiveReader() {
+        return archiveReader;
+    }
+
+    private int countMembers() {
+        return Math.max(cluster.hostsInGroup("etcd").size(), cluster.members().size());
     }
 
     private void addLogs(HostFacts host, MemberFacts member) {
@@ -86,7 +107,8 @@ public final class ClusterLogs {
 
     /** Describes what could not be read so far. */
     public List<String> failures() {
-        return List.copyOf(failures);
+        return Stream.concat(failures.stream(), archiveReader.failures().stream())
+                .toList();
     }
 
     public boolean hasCopies() {
@@ -105,8 +127,9 @@ public final class ClusterLogs {
                 snapshot,
                 logs.keySet().stream()
                         .sorted(Comparator.comparing(log -> log.copy().isPresent()))
+                        .map(archiveReader::extend)
                         .toList(),
-                Math.max(cluster.hostsInGroup("etcd").size(), cluster.members().size()));
+                countMembers());
     }
 
     /** Reconstructs the history of the running cluster from its database and the longest log. */

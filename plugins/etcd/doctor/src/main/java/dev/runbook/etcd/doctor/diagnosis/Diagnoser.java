@@ -138,6 +138,7 @@ public final class Diagnoser {
         found.addAll(certificates.findCauses());
         found.addAll(latency.findCauses());
         new WalChecks(cluster).findCause().ifPresent(found::add);
+        found.addAll(new ArchiveChecks(cluster, commands).findCauses());
         found.addAll(new DatabaseChecks(cluster, commands).findCauses());
         cluster.reachableHosts().forEach(host -> found.addAll(new HostChecks(cluster, commands, host).findCauses()));
         var serviceCauses = new ArrayList<>(diagnoseServices());
@@ -169,7 +170,11 @@ public final class Diagnoser {
         var notes = new ArrayList<>(runs.listNotes());
         Stream.of(certificates.listNotes(), latency.listNotes(), services.listNotes())
                 .forEach(notes::addAll);
-        Stream.of(listClusterNotes(), new WalChecks(cluster).listNotes()).forEach(notes::addAll);
+        Stream.of(
+                        listClusterNotes(),
+                        new WalChecks(cluster).listNotes(),
+                        new ArchiveChecks(cluster, commands).listNotes())
+                .forEach(notes::addAll);
         return new Diagnosis(status, formatVerdict(status), hosts.toList(), causes, notes);
     }
 

@@ -258,6 +258,11 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                             found.location(),
                             found.keyOptions())));
         }
+        if (survivors.isEmpty()) {
+            new ArchiveChecks(cluster, commands)
+                    .buildRestoreStep(known, RESTORE_DOWNTIME)
+                    .ifPresent(steps::add);
+        }
         if (survivor.isEmpty() && !survivors.isEmpty()) {
             // The files of the survivors could not be read, so their data cannot be compared.
             steps.add(buildRestoreFromSurvivorStep(survivors, intact));

@@ -57,8 +57,16 @@ record WalChecks(ClusterView cluster) {
                 + ".";
     }
 
+    /** Returns whether the continuous backup reaches the log, so that a restore needs no other backup. */
+    private boolean isContinuedByArchive() {
+        var log = findLongestLog();
+        return log.isPresent()
+                && cluster.evidence().archive().windows().stream()
+                        .anyMatch(window -> log.get().reachesBackTo(window.end()));
+    }
+
     Optional<Cause> findCause() {
-        if (!cluster.hasQuorum()) {
+        if (!cluster.hasQuorum() || isContinuedByArchive()) {
             return Optional.empty();
         }
         return cluster.evidence()

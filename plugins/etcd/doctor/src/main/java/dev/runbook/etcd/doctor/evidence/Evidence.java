@@ -41,7 +41,8 @@ public record Evidence(
         List<MemberHealth> measurements,
         Optional<LatestBackup> backup,
         ServiceEvidence services,
-        MemberComparison members) {
+        MemberComparison members,
+        ArchiveEvidence archive) {
     public Evidence {
         addresses = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(addresses));
         hosts = Map.copyOf(hosts);
@@ -66,7 +67,8 @@ public record Evidence(
                 measured,
                 backup,
                 services,
-                members);
+                members,
+                archive);
     }
 
     public Evidence withCopies(MemberComparison compared, Optional<LatestBackup> latest) {
@@ -81,7 +83,8 @@ public record Evidence(
                 measurements,
                 latest,
                 services,
-                compared);
+                compared,
+                archive);
     }
 
     Evidence withServices(ServiceEvidence observed) {
@@ -96,7 +99,8 @@ public record Evidence(
                 measurements,
                 backup,
                 observed,
-                members);
+                members,
+                archive);
     }
 
     /** Returns the certificates that the control plane and the kubelets use, with the earliest expiry first. */

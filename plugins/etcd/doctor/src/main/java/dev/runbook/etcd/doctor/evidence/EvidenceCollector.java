@@ -107,7 +107,8 @@ public record EvidenceCollector(
                 List.of(),
                 Optional.empty(),
                 services,
-                MemberComparison.NONE);
+                MemberComparison.NONE,
+                ArchiveEvidence.collect(nodes, complete));
     }
 
     /**

@@ -7,16 +7,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.engine.runtime.facts.FactCollector;
+import dev.runbook.etcd.cluster.archive.ArchiverStatus;
+import dev.runbook.etcd.cluster.archive.RecoverableWindow;
 import dev.runbook.etcd.cluster.facts.ApiServerFacts;
 import dev.runbook.etcd.cluster.facts.FactEdits;
 import dev.runbook.etcd.cluster.facts.MemberDataOnDisk;
 import dev.runbook.etcd.cluster.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.etcd.cluster.health.HealthIndicator;
 import dev.runbook.etcd.doctor.diagnosis.Diagnosis.ClusterStatus;
+import dev.runbook.etcd.doctor.evidence.ArchiveEvidence;
 import dev.runbook.etcd.doctor.evidence.ComponentLog;
 import dev.runbook.etcd.doctor.evidence.HostEvidence;
 import dev.runbook.etcd.doctor.evidence.ServiceObservation.MemberFileFault;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -927,6 +931,41 @@ class DiagnoserTest {
         }
         assertThat(cluster.diagnose().causes().stream().map(Cause::formatTitle).collect(Collectors.joining("\n")))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void reportsWindowOfContinuousBackupAndHostsOnWhichItHasStalled() {
+        var window = new RecoverableWindow(
+                10, 90, Instant.parse("2026-03-01T00:00:00Z"), Instant.parse("2026-03-08T00:00:00Z"));
+        var archivers = List.of(
+                new ArchiverStatus("cp1", true, Optional.of(Duration.ofMinutes(1)), Optional.empty()),
+                new ArchiverStatus("cp2", true, Optional.of(Duration.ofHours(2)), Optional.empty()),
+                new ArchiverStatus("cp3", true, Optional.of(Duration.ZERO), Optional.of("no room")));
+
+        var diagnosis = stacked()
+                .withArchive(new ArchiveEvidence(archivers, List.of(window), List.of()))
+                .diagnose();
+
+        assertThat(diagnosis.notes())
+                .contains(
+                        "The continuous backup can recover revisions 10 to 90 (2026-03-01T00:00:15Z to 2026-03-07T23:59:45Z).");
+        assertThat(diagnosis.causes())
+                .extracting(Cause::formatTitle)
+                .containsExactly("cp2, cp3: the continuous backup has stalled");
+        assertThat(diagnosis.causes().getFirst().evidence())
+                .containsExactly("cp2: The last run ended 120 min ago.", "cp3: The last run failed: no room.");
+    }
+
+    @Test
+    void doesNotWarnAboutContinuousBackupThatWasTurnedOff() {
+        var reverted = new ArchiverStatus("cp1", false, Optional.of(Duration.ofDays(3)), Optional.empty());
+
+        var diagnosis = stacked()
+                .withArchive(new ArchiveEvidence(List.of(reverted), List.of(), List.of()))
+                .diagnose();
+
+        assertThat(diagnosis.causes()).isEmpty();
+        assertThat(diagnosis.notes()).anyMatch(note -> note.contains("no longer expire"));
     }
 
     @Test

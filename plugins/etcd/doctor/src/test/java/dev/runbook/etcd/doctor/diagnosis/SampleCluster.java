@@ -28,6 +28,7 @@ import dev.runbook.etcd.cluster.model.MemberDataFiles;
 import dev.runbook.etcd.cluster.wal.WalReach;
 import dev.runbook.etcd.core.copies.DataFingerprint;
 import dev.runbook.etcd.core.copies.SampledWrite;
+import dev.runbook.etcd.doctor.evidence.ArchiveEvidence;
 import dev.runbook.etcd.doctor.evidence.ComponentLog;
 import dev.runbook.etcd.doctor.evidence.Evidence;
 import dev.runbook.etcd.doctor.evidence.HostEvidence;
@@ -65,6 +66,7 @@ final class SampleCluster {
     private final List<String> hashFailures = new ArrayList<>();
     private ClusterFacts facts;
     private Optional<LiveDataEstimate> liveData = Optional.empty();
+    private ArchiveEvidence archive = ArchiveEvidence.NONE;
     private Optional<LatestBackup> backup = Optional.empty();
 
     private SampleCluster(ClusterFacts facts) {
@@ -118,6 +120,11 @@ final class SampleCluster {
         return Diagnoser.hasLastingFault(buildEvidence(), createCommands());
     }
 
+    SampleCluster withArchive(ArchiveEvidence found) {
+        archive = found;
+        return this;
+    }
+
     boolean needsConfirmation() {
         return Diagnoser.needsConfirmation(buildEvidence(), createCommands());
     }
@@ -140,7 +147,8 @@ final class SampleCluster {
                         .findFirst()
                         .map(status -> DataFingerprint.ofRevision("c1", status.revision())))),
                 new ServiceEvidence(observations),
-                new MemberComparison(hashes, hashFailures));
+                new MemberComparison(hashes, hashFailures),
+                archive);
     }
 
     ShellCommandBuilder createCommands() {

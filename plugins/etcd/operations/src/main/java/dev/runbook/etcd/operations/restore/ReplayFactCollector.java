@@ -83,7 +83,19 @@ final class ReplayFactCollector {
                     "create the plan for the real hosts, which changes nothing");
         }
         var logs = new ClusterLogs(fleet, cluster);
-        for (var candidates = listSnapshots(request).iterator(); ; ) {
+        if (request.snapshot().isEmpty()) {
+            var point = logs.archiveReader()
+                    .findPoint(
+                            request.until(),
+                            snapshots,
+                            () -> files.remote().writePrivateFile("archived.db", new byte[0]));
+            checkSource(point.window(), request.until());
+            return prepareReplay(
+                    point.snapshot(), point.origin().describe(), point.window(), point.index(), logs.failures());
+        }
+        for (var candidates =
+                        listSnapshots(request.snapshot().get(), request.until()).iterator();
+                ; ) {
             var snapshot = candidates.next();
             if (snapshots.read(snapshot) instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem)) {
                 throw new UnreachablePointException(
@@ -93,7 +105,7 @@ final class ReplayFactCollector {
                 var window = logs.findWindow(snapshots.contents(snapshot));
                 long index = window.locate(request.until());
                 checkSource(window, request.until());
-                return prepareReplay(snapshot, window, index, logs.failures());
+                return prepareReplay(snapshot, snapshots.describeOrigin(snapshot), window, index, logs.failures());
             } catch (UnreachablePointException e) {
                 // The time of a backup is that of the controller at the start of its run, so the data is a little
                 // newer.
@@ -105,14 +117,14 @@ final class ReplayFactCollector {
     }
 
     /** Returns the snapshots that may precede the target, newest first. If none does, the oldest gives the error. */
-    private List<Path> listSnapshots(ReplayRequest request) throws IOException {
+    private List<Path> listSnapshots(Path location, RecoveryTarget target) throws IOException {
         var backups = BackupResolver.of(files.remote());
-        if (!backups.isStore(request.snapshot())) {
-            return List.of(request.snapshot());
+        if (!backups.isStore(location)) {
+            return List.of(location);
         }
-        var all = backups.listSnapshots(request.snapshot());
+        var all = backups.listSnapshots(location);
         var earlier = all.stream()
-                .filter(backup -> switch (request.until()) {
+                .filter(backup -> switch (target) {
                     case RecoveryTarget.Revision(var revision) -> backup.revision() <= revision;
                     case RecoveryTarget.Time(var time) -> !backup.taken().isAfter(time);
                     case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ -> true;
@@ -152,14 +164,15 @@ final class ReplayFactCollector {
         }
     }
 
-    private ReplayFacts.Replay prepareReplay(Path snapshot, ReplayWindow window, long index, List<String> failures)
+    private ReplayFacts.Replay prepareReplay(
+            Path snapshot, String origin, ReplayWindow window, long index, List<String> failures)
             throws IOException, InvalidSnapshotException, UnreachablePointException {
         long revision = window.getRevisionAt(index);
         notes.add("point in time: revision " + revision + ", "
                 + window.clock().estimate(index).describe());
         describeChangesAround(window, index);
         notes.add("replays " + CountFormatter.format(revision - window.firstRevision(), "revision") + " from "
-                + window.source().name() + " onto " + snapshots.describeOrigin(snapshot));
+                + window.source().name() + " onto " + origin);
         notes.add("reachable: " + window.describe());
         notes.addAll(failures);
         notes.addAll(window.obstacles());

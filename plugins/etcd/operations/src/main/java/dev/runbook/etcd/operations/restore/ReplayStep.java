@@ -47,8 +47,9 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
     private static final int MEMORY_PER_LOG_BYTE = 5;
 
     public record Parameters(
-            @Doc("A snapshot from before the point in time. For a backup store, the newest such backup is used.")
-            Path snapshot,
+            @Doc(
+                    "A snapshot from before the point in time. For a backup store, the newest such backup is used. By default, the snapshot comes from the continuous backup on the hosts.")
+            Optional<Path> snapshot,
 
             @Doc("The last revision to keep, a time with an offset such as 2026-03-01T03:12:40Z, or `latest`.")
             String point,
@@ -102,8 +103,9 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
             return List.of(createInvalidTargetProblem(parameters));
         }
         var problems = new ArrayList<>(SnapshotFileChecks.checkSnapshotTarget(files, Optional.of(parameters.to())));
-        if (!BackupResolver.of(files.remote()).isStore(parameters.snapshot())) {
-            problems.addAll(SnapshotFileChecks.checkSnapshot(snapshots, parameters.snapshot()));
+        var snapshot = parameters.snapshot();
+        if (snapshot.isPresent() && !BackupResolver.of(files.remote()).isStore(snapshot.get())) {
+            problems.addAll(SnapshotFileChecks.checkSnapshot(snapshots, snapshot.get()));
         }
         return problems;
     }

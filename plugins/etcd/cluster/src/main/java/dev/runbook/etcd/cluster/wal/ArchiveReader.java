@@ -1,0 +1,236 @@
+package dev.runbook.etcd.cluster.wal;
+
+import dev.runbook.etcd.cluster.archive.ArchivedFile;
+import dev.runbook.etcd.cluster.archive.ClusterArchive;
+import dev.runbook.etcd.cluster.archive.RecoverableWindow;
+import dev.runbook.etcd.cluster.archive.Timeline;
+import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
+import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
+import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.history.MemberLog;
+import dev.runbook.etcd.core.history.RecoveryTarget;
+import dev.runbook.etcd.core.history.ReplayWindow;
+import dev.runbook.etcd.core.history.ReplayWindowFinder;
+import dev.runbook.etcd.core.history.UnreachablePointException;
+import dev.runbook.etcd.core.history.UnreachablePointException.Reason;
+import dev.runbook.etcd.core.snapshot.SnapshotFile.SnapshotContents;
+import dev.runbook.etcd.core.wal.WriteAheadLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Finds points in time in the archive. Downloads each segment at most once, and leaves no copy of it. Not thread-safe. */
+public final class ArchiveReader {
+    /** The number of snapshots to try in each timeline. The snapshots before a damaged one are those of other members. */
+    private static final int SNAPSHOT_ATTEMPTS = 3;
+
+    /** More bytes than a request can hold, so that a chunk of zeros must be preallocated space. */
+    private static final int CHUNK_BYTES = 4 << 20;
+
+    /**
+     * A point in time with everything that reconstructs it.
+     *
+     * @param snapshot the downloaded copy of {@code origin}
+     * @param index the Raft index of the point in the window
+     */
+    public record Point(ArchivedFile.Snapshot origin, Path snapshot, ReplayWindow window, long index) {}
+
+    /** Creates an empty file that only its owner can read, and deletes that file when the command ends. */
+    @FunctionalInterface
+    public interface PrivateFileFactory {
+        Path create() throws IOException;
+    }
+
+    private final ClusterArchive archive;
+    private final List<MemberLog> liveLogs;
+    private final int memberCount;
+    private final Map<ArchivedFile.Segment, WriteAheadLog.Segment> downloaded = new HashMap<>();
+    private final Set<String> failures;
+
+    /** Creates a reader that uses nothing but the archive. */
+    public ArchiveReader(ClusterArchive archive) {
+        this(archive, List.of(), 0);
+    }
+
+    /** Creates a reader that takes the entries since the last run of the archivers from the logs that the members use. */
+    ArchiveReader(ClusterArchive archive, List<MemberLog> liveLogs, int memberCount) {
+        this.archive = archive;
+        this.liveLogs = liveLogs.stream().map(this::extend).toList();
+        this.memberCount = memberCount;
+        failures = new LinkedHashSet<>(archive.failures());
+    }
+
+    /** Describes what could not be read so far. */
+    public List<String> failures() {
+        return List.copyOf(failures);
+    }
+
+    /** Returns the periods in which {@link #findPoint} finds every point, oldest first. */
+    public List<RecoverableWindow> findWindows() {
+        var windows = new ArrayList<RecoverableWindow>();
+        for (var timeline : archive.timelines()) {
+            windows.addAll(timeline.findWindows(this::download, failures::add));
+        }
+        windows.sort(Comparator.comparing(RecoverableWindow::start));
+        return windows;
+    }
+
+    /** Downloads the last snapshot before a target and the segments from there to the target. */
+    public Point findPoint(RecoveryTarget target, CachingSnapshotReader snapshots, PrivateFileFactory files)
+            throws UnreachablePointException {
+        var refusals = new ArrayList<UnreachablePointException>();
+        for (var timeline : selectTimelines(target)) {
+            for (var origin : listSnapshotsBefore(timeline, target)) {
+                try {
+                    var file = files.create();
+                    try (var source = archive.open(origin);
+                            var copy = Files.newOutputStream(file)) {
+                        source.transferTo(copy);
+                    }
+                    if (snapshots.read(file)
+                            instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem)) {
+                        throw new IOException(problem.summary());
+                    }
+                    var window = findWindow(timeline, origin, snapshots.contents(file), target);
+                    return new Point(origin, file, window, window.locate(target));
+                } catch (IOException | InvalidSnapshotException e) {
+                    failures.add(origin.describe() + " cannot be read: " + e.getMessage());
+                } catch (UnreachablePointException e) {
+                    refusals.add(e);
+                    if (e.reason() == Reason.OUTSIDE_WINDOW) {
+                        // An older snapshot leads to the same end.
+                        break;
+                    }
+                }
+            }
+        }
+        throw explainRefusal(refusals);
+    }
+
+    /** After etcd has come back empty, two timelines can have the target. The one with more revisions comes first. */
+    private List<Timeline> selectTimelines(RecoveryTarget target) {
+        var begun = archive.timelines().stream()
+                .filter(timeline -> !listSnapshotsBefore(timeline, target).isEmpty())
+                .toList();
+        return switch (target) {
+            case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ ->
+                begun.stream().limit(1).toList();
+            case RecoveryTarget.Revision _, RecoveryTarget.Time _ ->
+                begun.stream()
+                        .filter(timeline -> timeline.findIndexAfter(target).isPresent())
+                        .findFirst()
+                        .map(List::of)
+                        .orElse(begun);
+        };
+    }
+
+    private static List<ArchivedFile.Snapshot> listSnapshotsBefore(Timeline timeline, RecoveryTarget target) {
+        return timeline.snapshots().reversed().stream()
+                .filter(snapshot -> switch (target) {
+                    case RecoveryTarget.Revision(var revision) -> snapshot.revision() <= revision;
+                    case RecoveryTarget.Time(var time) -> !snapshot.time().isAfter(time);
+                    case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ -> true;
+                })
+                .limit(SNAPSHOT_ATTEMPTS)
+                .toList();
+    }
+
+    private ReplayWindow findWindow(
+            Timeline timeline, ArchivedFile.Snapshot origin, SnapshotContents snapshot, RecoveryTarget target)
+            throws UnreachablePointException, InvalidSnapshotException {
+        var end = timeline.findIndexAfter(target);
+        var logs = new ArrayList<MemberLog>(end.isPresent() ? List.of() : liveLogs);
+        // Beyond the last mark, the archive is used only if no member continues the snapshot.
+        boolean isReplaced = end.isEmpty() || !isCurrent(timeline);
+        logs.add(new MemberLog(
+                origin.host(),
+                ClusterArchive.DIRECTORY,
+                isReplaced ? Optional.of("archive") : Optional.empty(),
+                timeline.getMemberId(origin),
+                timeline.clusterId(),
+                OptionalLong.empty(),
+                index -> timeline.read(index, end.orElse(Long.MAX_VALUE), this::download, failures::add)
+                        .orElseThrow(() ->
+                                new IOException("no member has archived the entries after Raft index " + index))));
+        return ReplayWindowFinder.find(snapshot, logs, memberCount);
+    }
+
+    private boolean isCurrent(Timeline timeline) {
+        return liveLogs.stream().anyMatch(log -> log.clusterId() == timeline.clusterId())
+                && archive.timelines().stream()
+                        .noneMatch(other -> other.lastTime().isAfter(timeline.lastTime()));
+    }
+
+    private UnreachablePointException explainRefusal(List<UnreachablePointException> refusals) {
+        var windows = findWindows().stream().map(RecoverableWindow::describe).toList();
+        var details = (windows.isEmpty() ? "" : ". The archive covers " + String.join(", and ", windows))
+                + (failures.isEmpty() ? "" : ". Problems: " + String.join("; ", failures));
+        if (!refusals.isEmpty()) {
+            var first = refusals.getFirst();
+            return new UnreachablePointException(first.reason(), first.getMessage() + details, first.hint());
+        }
+        return new UnreachablePointException(
+                Reason.BEFORE_SNAPSHOT,
+                (archive.timelines().isEmpty()
+                                ? "no snapshot was specified, and no host has a continuous backup"
+                                : "the archive has no usable snapshot from before the point in time")
+                        + details,
+                "pass -e snapshot=BACKUP with a snapshot file or a backup store from before the point in time");
+    }
+
+    /** Returns a log that takes the entries which a member has purged or missed from the archive. */
+    MemberLog extend(MemberLog log) {
+        return new MemberLog(
+                log.host(),
+                log.directory(),
+                log.copy(),
+                log.memberId(),
+                log.clusterId(),
+                log.leaderRevision(),
+                index -> prependArchive(log.reader().readFrom(index), index));
+    }
+
+    private WriteAheadLog prependArchive(WriteAheadLog log, long afterIndex) {
+        long firstIndex = log.lastSpan().firstIndex();
+        for (var timeline : archive.timelines()) {
+            if (firstIndex > afterIndex + 1 && timeline.clusterId() == log.clusterId()) {
+                var joined = timeline.read(afterIndex, firstIndex, this::download, failures::add)
+                        .flatMap(archived -> archived.continueWith(log));
+                if (joined.isPresent()) {
+                    return joined.get();
+                }
+            }
+        }
+        return log;
+    }
+
+    private WriteAheadLog.Segment download(ArchivedFile.Segment segment) throws IOException {
+        var known = downloaded.get(segment);
+        if (known != null) {
+            return known;
+        }
+        var chunk = new byte[CHUNK_BYTES];
+        var zeros = new byte[CHUNK_BYTES];
+        try (var source = archive.open(segment);
+                var file = new UnlinkedFile()) {
+            int count;
+            do {
+                count = source.readNBytes(chunk, 0, CHUNK_BYTES);
+                file.output().write(chunk, 0, count);
+            } while (count == CHUNK_BYTES && !Arrays.equals(chunk, zeros));
+            var content = new WriteAheadLog.Segment(segment.name(), file.map());
+            downloaded.put(segment, content);
+            return content;
+        }
+    }
+}

@@ -1,0 +1,477 @@
+package dev.runbook.etcd.cluster.wal;
+
+import static dev.runbook.etcd.core.client.EtcdGateway.call;
+import static dev.runbook.etcd.core.client.EtcdGateway.getRevision;
+import static dev.runbook.etcd.core.client.EtcdGateway.readAllKeys;
+import static dev.runbook.etcd.core.client.EtcdGateway.saveSnapshot;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.runbook.LocalBinaries;
+import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.local.LocalTransport;
+import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.engine.transport.shell.script.ShellSettings;
+import dev.runbook.etcd.cluster.archive.ArchivedFile;
+import dev.runbook.etcd.cluster.archive.ClusterArchive;
+import dev.runbook.etcd.cluster.archive.RecoverableWindow;
+import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
+import dev.runbook.etcd.core.client.LocalEtcd;
+import dev.runbook.etcd.core.history.RecoveryTarget;
+import dev.runbook.etcd.core.history.UnreachablePointException;
+import dev.runbook.etcd.core.identity.InitialCluster;
+import dev.runbook.etcd.core.identity.MemberId;
+import dev.runbook.etcd.core.identity.PeerUrl;
+import dev.runbook.etcd.core.wal.ReplayLogWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the archiver on three real members through a week of faults. A real etcd replays points of the reported windows,
+ * and the result must equal the record of the writer. {@code -Dsegments=21 -Dpoints=10} is the full week, and {@code -Dseed}
+ * selects other points.
+ */
+@Tag("slow")
+@SuppressWarnings("NullAway.Init") // set before the test
+class ArchivedWeekTest {
+    private static final int SEGMENTS = Integer.getInteger("segments", 2);
+    private static final int POINTS = Integer.getInteger("points", 1);
+
+    /** A leader keeps 5,000 entries for slow members, and sends a snapshot to a member that is further behind. */
+    private static final int ENTRIES_FOR_GAP = 5700;
+
+    private final Random random = new Random(Long.getLong("seed", 1));
+    private final Map<String, String> peers = new TreeMap<>();
+    private final List<ArchivingHost> hosts = new ArrayList<>();
+    private final List<Path> mounts = new ArrayList<>();
+    private final NavigableMap<Long, Map.Entry<String, String>> writes = new TreeMap<>();
+    private final List<Duration> latenciesWithArchiver = new ArrayList<>();
+    private final List<Duration> latenciesWithout = new ArrayList<>();
+    private Instant now = Instant.parse("2026-03-02T01:00:00Z");
+    private int filledSegments;
+    private NodeSet nodes;
+    private ArchivingHost a;
+    private ArchivingHost b;
+    private ArchivingHost c;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void startCluster() throws Exception {
+        var connections = new LinkedHashMap<String, Node>();
+        for (var name : List.of("a", "b", "c")) {
+            hosts.add(new ArchivingHost(directory, name, hosts.size()));
+            peers.put(name, LocalEtcd.newPeerUrl());
+            connections.put(
+                    name,
+                    new RemoteShellNode(
+                            name,
+                            "root",
+                            new PrivilegeEscalation.NoPrivilegeEscalation(),
+                            LocalTransport::new,
+                            ShellSettings.forDirectory(directory + "/state-" + name)));
+        }
+        nodes = new NodeSet(connections);
+        a = hosts.get(0);
+        b = hosts.get(1);
+        c = hosts.get(2);
+        // Host a is like a kubeadm host. Host b can use neither the gateway nor a hard link. The disk of c can be
+        // filled.
+        a.replaceCommand("etcdctl", "exit 127");
+        b.replaceCommand("curl", "exit 22");
+        mount(b.archive);
+        mount(c.disk);
+        startMembers("original");
+    }
+
+    @AfterEach
+    void stopCluster() throws Exception {
+        hosts.forEach(ArchivingHost::kill);
+        nodes.close();
+        for (var mount : mounts) {
+            LocalBinaries.run(directory, "umount", "--lazy", mount.toString());
+        }
+    }
+
+    @Test
+    void recoversReportedWindowsAfterWeekOfFaults() throws Exception {
+        LocalBinaries.run(directory, "shellcheck", ArchivingHost.SCRIPT.toString());
+        long beforeArchive = write();
+        write();
+        archiveWhileWriting();
+        assertThat(b.runShell("stat -c %a archive")).isEqualTo("700");
+
+        beginDay(1);
+        killArchiverBeforeRenames();
+        archiveWhileWriting();
+
+        long beforeNoon = beginDay(2);
+        var noon = now.plusSeconds(1);
+        long missed = letMemberMissEntries();
+        archiveWhileWriting();
+
+        beginDay(3);
+        archiveWhileWriting();
+        assertThat(findWindows(b))
+                .as("the windows around the gap of one member")
+                .hasSize(2);
+        assertRefused(missed, b);
+
+        fillDisk();
+        beginDay(4);
+        archiveWhileWriting();
+
+        beginDay(5);
+        hosts.forEach(ArchivingHost::kill);
+        startMembers("original");
+        archiveWhileWriting();
+
+        beginDay(6);
+        archiveWhileWriting();
+        restoreCluster();
+
+        long last = beginDay(7);
+        archiveWhileWriting();
+
+        var windows = findWindows(a, b, c);
+        assertThat(windows).as("the windows before and after the restore").hasSize(2);
+        assertThat(windows.getFirst().start()).isBeforeOrEqualTo(now.minus(Duration.ofDays(7)));
+        assertThat(windows.getLast().lastRevision()).isGreaterThanOrEqualTo(last);
+        for (var window : windows) {
+            System.out.println("recoverable: " + window.describe());
+            assertReplays(window.firstRevision());
+            assertReplays(window.lastRevision());
+            for (int point = 0; point < POINTS; point++) {
+                assertReplays(random.nextLong(window.firstRevision(), window.lastRevision()));
+            }
+        }
+        assertReplays(missed);
+        assertReplays(new RecoveryTarget.Time(noon), beforeNoon);
+        assertRefused(beforeArchive, a, b, c);
+        assertRefused(writes.lastKey() + 1, a, b, c);
+        printLatencies("with the archiver", latenciesWithArchiver);
+        printLatencies("without the archiver", latenciesWithout);
+
+        checkDamagedSegmentIsFilledFromOtherMember(windows.getFirst());
+        checkExpiry(windows.getFirst().firstRevision());
+        checkEmptyClusterKeepsHistory(last);
+        checkSizeLimitHoldsWhileMemberIsDown();
+    }
+
+    /** Writes the segments of a day, and returns the revision of a Lease renewal with the new time. */
+    private long beginDay(int day) throws Exception {
+        now = now.plus(Duration.ofDays(1));
+        // A tenth of each request is random, so that the log shrinks about as much as that of Kubernetes.
+        var noise = new byte[128_000];
+        for (; filledSegments < Math.ceilDiv(SEGMENTS * day, 7); filledSegments++) {
+            for (int request = 0; request < 50; request++) {
+                random.nextBytes(noise);
+                // The branch is never taken, so the request fills the log and not the database.
+                var put = Map.of(
+                        "request_put", Map.of("key", new byte[1], "value", Arrays.copyOf(noise, 10 * noise.length)));
+                assertThat(getRevision(call(a.member(), "kv/txn", Map.of("failure", List.of(put)))))
+                        .isPositive();
+            }
+        }
+        return put("/registry/leases/kube-system/kube-scheduler", """
+                {"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{},"spec":{"renewTime":"%s"}}""".formatted(now));
+    }
+
+    private void killArchiverBeforeRenames() throws Exception {
+        // Each run gets one rename further than the run before it, but repeats only what it had not finished.
+        for (int renames = 0; renames < 3; renames++) {
+            a.replaceCommand(
+                    "mv",
+                    "echo >>../renames-%1$d; [ $(wc -l <../renames-%1$d) -le %1$d ] || kill -9 0; exec /bin/mv \"$@\""
+                            .formatted(renames));
+            assertThat(a.runArchiver(now, 2000, "--now")).isEqualTo(137);
+        }
+        a.restoreCommand("mv");
+    }
+
+    /** Returns a revision that is not in the log of member b, which receives a snapshot from the leader instead. */
+    private long letMemberMissEntries() throws Exception {
+        b.member().signal("TERM");
+        while (!isLeader(a) && !isLeader(c)) {
+            Thread.sleep(50);
+        }
+        b.kill();
+        readAllKeys(a.member());
+        long missed = write();
+        Callable<Long> request = () -> getRevision(call(a.member(), "kv/deleterange", Map.of("key", new byte[1])));
+        try (var pool = Executors.newFixedThreadPool(32)) {
+            for (var response : pool.invokeAll(Collections.nCopies(ENTRIES_FOR_GAP, request))) {
+                assertThat(response.get()).isPositive();
+            }
+        }
+        write();
+        b.start(peers, "original");
+        readAllKeys(b.member());
+        return missed;
+    }
+
+    private static boolean isLeader(ArchivingHost host) throws IOException {
+        var status = call(host.member(), "maintenance/status", Map.of());
+        return status.path("leader").equals(status.at("/header/member_id"));
+    }
+
+    private void fillDisk() throws Exception {
+        readAllKeys(c.member());
+        c.runShell("mount -o remount,size=$(($(df -k --output=used . | tail -n 1) + 1024))k \"$PWD\"");
+        assertThat(c.runArchiver(now, 2000, "--now")).isOne();
+        assertThat(list(c).archivers().getFirst().failure().orElseThrow()).contains("must stay free");
+        assertThat(Files.getFileStore(c.disk).getUsableSpace())
+                .as("the space that the archive has given up")
+                .isGreaterThan(5_000_000);
+        assertThat(findWindows(c)).isEmpty();
+        assertThat(write()).isEqualTo(getRevision(readAllKeys(c.member())));
+        c.runShell("mount -o remount,size=2g \"$PWD\"");
+    }
+
+    private void restoreCluster() throws Exception {
+        var snapshot = saveSnapshot(a.member(), directory.resolve("restored.db"));
+        hosts.forEach(ArchivingHost::kill);
+        for (var host : hosts) {
+            restore(host.disk, snapshot, host.name, peers, "restored");
+        }
+        startMembers("restored");
+        write();
+        for (var host : hosts) {
+            host.archive(now, "");
+        }
+        assertThat(list(a, b, c).timelines().getFirst().snapshots())
+                .as("the first snapshot after a restore, for which the other members wait")
+                .extracting(ArchivedFile::host)
+                .containsExactly("a");
+    }
+
+    /** Neither a nor b has all entries, so the reader must change from b to a. */
+    private void checkDamagedSegmentIsFilledFromOtherMember(RecoverableWindow window) throws Exception {
+        a.runShell("truncate -s 1000 archive/log-000001-*/0000000000000000-*");
+        var first = list(a).timelines().getLast().snapshots().getFirst();
+        hideSnapshotsExcept(first);
+        var target = new RecoveryTarget.Time(window.start().plus(Duration.ofDays(3)));
+        long revision = writes.entrySet().stream()
+                .filter(write ->
+                        write.getValue().getValue().contains(target.instant().toString()))
+                .findFirst()
+                .orElseThrow()
+                .getKey();
+        assertThat(assertReplays(new RecoveryTarget.Revision(revision), revision))
+                .singleElement()
+                .asString()
+                .contains("a:", "cannot be read");
+        for (var host : hosts) {
+            host.runShell("for file in archive/*/*.hidden; do mv \"$file\" \"${file%.hidden}\"; done");
+        }
+    }
+
+    private void hideSnapshotsExcept(ArchivedFile.Snapshot kept) throws IOException {
+        for (var snapshot : list(a, b, c).timelines().getLast().snapshots()) {
+            if (!snapshot.equals(kept)) {
+                Files.move(Path.of(snapshot.path()), Path.of(snapshot.path() + ".hidden"));
+            }
+        }
+    }
+
+    private void checkExpiry(long oldestRevision) throws Exception {
+        now = now.plus(Duration.ofHours(5 * 24 + 1));
+        a.archive(now, "");
+        var window = findWindows(a).getFirst();
+        assertThat(window.start()).isBetween(now.minus(Duration.ofDays(8)), now.minus(Duration.ofDays(7)));
+        assertThat(list(a).timelines().getLast().segments().getFirst().sequence())
+                .isPositive();
+        assertThat(findPoint(new ArchiveReader(list(a)), new RecoveryTarget.Revision(window.lastRevision())))
+                .isNotNull();
+        assertRefused(oldestRevision, a);
+    }
+
+    private void checkEmptyClusterKeepsHistory(long revision) throws Exception {
+        var before = findWindows(a);
+        hosts.forEach(ArchivingHost::kill);
+        for (var host : hosts) {
+            host.runShell("rm -r data");
+        }
+        // With the same token, the members have the same IDs and the same file names as before.
+        startMembers("restored");
+        now = now.plus(Duration.ofDays(30));
+        a.archive(now, "");
+        assertThat(findWindows(a)).containsAll(before).hasSize(before.size() + 1);
+        assertReplays(revision);
+    }
+
+    private void checkSizeLimitHoldsWhileMemberIsDown() throws Exception {
+        a.kill();
+        assertThat(a.runArchiver(now, 5, "")).isOne();
+        assertThat(Long.parseLong(a.runShell("du -s -B 1 archive | cut -f 1"))).isLessThan(5_000_000);
+    }
+
+    private void archiveWhileWriting() throws Exception {
+        try (var pool = Executors.newSingleThreadExecutor()) {
+            var runs = pool.submit(() -> {
+                for (var host : hosts) {
+                    host.archive(now, "--now");
+                }
+                return true;
+            });
+            while (!runs.isDone()) {
+                latenciesWithArchiver.add(measureWrite());
+                Thread.sleep(20);
+            }
+            runs.get();
+        }
+        // Only the full week takes the time for a comparison.
+        while (SEGMENTS >= 20 && latenciesWithout.size() < latenciesWithArchiver.size()) {
+            latenciesWithout.add(measureWrite());
+            Thread.sleep(20);
+        }
+    }
+
+    private Duration measureWrite() throws IOException {
+        long start = System.nanoTime();
+        write();
+        return Duration.ofNanos(System.nanoTime() - start);
+    }
+
+    private static void printLatencies(String label, List<Duration> latencies) {
+        if (!latencies.isEmpty()) {
+            var sorted = latencies.stream().sorted().toList();
+            System.out.printf(
+                    "%d writes %s: median %.1f ms, p99 %.1f ms%n",
+                    sorted.size(),
+                    label,
+                    sorted.get(sorted.size() / 2).toNanos() / 1e6,
+                    sorted.get(sorted.size() * 99 / 100).toNanos() / 1e6);
+        }
+    }
+
+    private long write() throws IOException {
+        return put("key-" + writes.size() % 100, "value-" + writes.size());
+    }
+
+    private long put(String key, String value) throws IOException {
+        var response = call(a.member(), "kv/put", Map.of("key", key.getBytes(UTF_8), "value", value.getBytes(UTF_8)));
+        assertThat(getRevision(response)).as("the write succeeds: %s", response).isPositive();
+        writes.put(getRevision(response), Map.entry(key, value));
+        return getRevision(response);
+    }
+
+    private void assertReplays(long revision) throws Exception {
+        assertThat(assertReplays(new RecoveryTarget.Revision(revision), revision))
+                .isEmpty();
+    }
+
+    /** Returns the failures that the reader has worked around. */
+    private List<String> assertReplays(RecoveryTarget target, long revision) throws Exception {
+        var reader = new ArchiveReader(list(a, b, c));
+        var point = findPoint(reader, target);
+        var url = LocalEtcd.newPeerUrl();
+        restore(directory, point.snapshot(), "m1", Map.of("m1", url), "replay");
+        point.window()
+                .writeReplayLog(
+                        point.index(),
+                        MemberId.of(List.of(new PeerUrl(url)), "replay"),
+                        directory.resolve("data/member/wal/" + ReplayLogWriter.SEGMENT));
+        var expected = new TreeMap<String, String>();
+        writes.headMap(revision, true).values().forEach(write -> expected.put(write.getKey(), write.getValue()));
+        try (var replayed =
+                LocalEtcd.start(directory, "data", url, "replay", "--heartbeat-interval=10", "--election-timeout=50")) {
+            var response = readAllKeys(replayed);
+            var actual = new TreeMap<String, String>();
+            for (var key : response.path("kvs")) {
+                actual.put(
+                        new String(key.path("key").binaryValue(), UTF_8),
+                        new String(key.path("value").binaryValue(), UTF_8));
+            }
+            assertThat(getRevision(response)).isEqualTo(revision);
+            assertThat(actual).isEqualTo(expected);
+        }
+        return reader.failures();
+    }
+
+    private void assertRefused(long revision, ArchivingHost... sources) {
+        assertThatThrownBy(() -> findPoint(new ArchiveReader(list(sources)), new RecoveryTarget.Revision(revision)))
+                .isInstanceOf(UnreachablePointException.class)
+                .hasMessageContaining("The archive covers revisions");
+    }
+
+    private ArchiveReader.Point findPoint(ArchiveReader reader, RecoveryTarget target)
+            throws UnreachablePointException {
+        return reader.findPoint(
+                target, new CachingSnapshotReader(), () -> Files.createTempFile(directory, "archived", ".db"));
+    }
+
+    private List<RecoverableWindow> findWindows(ArchivingHost... sources) {
+        return new ArchiveReader(list(sources)).findWindows();
+    }
+
+    private ClusterArchive list(ArchivingHost... sources) {
+        var directories = new HashMap<String, String>();
+        for (var host : sources) {
+            directories.put(host.name, host.archive.toString());
+        }
+        return new ClusterArchive(nodes, directories);
+    }
+
+    private void startMembers(String token) throws Exception {
+        for (var host : hosts) {
+            host.start(peers, token);
+        }
+        for (var host : hosts) {
+            readAllKeys(host.member());
+        }
+    }
+
+    private static void restore(Path parent, Path snapshot, String name, Map<String, String> members, String token)
+            throws Exception {
+        LocalBinaries.run(parent, "rm", "-rf", "data");
+        LocalBinaries.run(
+                parent,
+                "etcdctl",
+                "snapshot",
+                "restore",
+                snapshot.toString(),
+                "--data-dir=data",
+                "--name=" + name,
+                "--initial-cluster=" + InitialCluster.of(members),
+                "--initial-advertise-peer-urls=" + members.get(name),
+                "--initial-cluster-token=" + token);
+    }
+
+    private void mount(Path path) throws Exception {
+        LocalBinaries.run(
+                directory,
+                "mount",
+                "-t",
+                "tmpfs",
+                "-o",
+                "size=2g",
+                "tmpfs",
+                Files.createDirectories(path).toString());
+        mounts.add(path);
+    }
+}

@@ -1,0 +1,97 @@
+package dev.runbook.etcd.cluster.wal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.LocalBinaries;
+import dev.runbook.Repository;
+import dev.runbook.etcd.core.client.LocalEtcd;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A real etcd member on localhost with the shipped archiver, whose clock the test sets. */
+final class ArchivingHost {
+    static final Path SCRIPT = Repository.ROOT.resolve("runbooks/files/etcd-archive.sh");
+
+    final String name;
+    final Path disk;
+    final Path archive;
+    private final Path tools;
+    private final int position;
+    private @Nullable LocalEtcd member;
+
+    ArchivingHost(Path directory, String name, int position) throws IOException {
+        this.name = name;
+        this.position = position;
+        disk = Files.createDirectories(directory.resolve(name));
+        archive = disk.resolve("archive");
+        tools = Files.createDirectory(directory.resolve(name + "-tools"));
+        replaceCommand("date", "echo $NOW");
+    }
+
+    void replaceCommand(String command, String script) throws IOException {
+        var file = Files.writeString(tools.resolve(command), "#!/bin/sh\n" + script + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    void restoreCommand(String command) throws IOException {
+        Files.delete(tools.resolve(command));
+    }
+
+    LocalEtcd member() {
+        return Objects.requireNonNull(member);
+    }
+
+    void start(Map<String, String> peers, String token) throws IOException {
+        member = LocalEtcd.start(
+                disk, name, "data", peers, token, "--snapshot-count=500", "--election-timeout=2000", "--pre-vote");
+    }
+
+    void kill() {
+        if (member != null) {
+            member.kill();
+        }
+    }
+
+    /** Runs the archiver once, in a process group of its own, and returns its exit status. */
+    int runArchiver(Instant now, int maxMegabytes, String option) throws IOException, InterruptedException {
+        var settings = Files.writeString(
+                tools.resolve("settings"), """
+                archive=%s wal_directory=%2$s/data/member/wal database=%2$s/data/member/snap/db endpoint=http://127.0.0.1:%3$d
+                days=7 max_size_mb=%4$d min_free_percent=0 position=%5$d members=3
+                """.formatted(archive, disk, member().clientPort, maxMegabytes, position));
+        var command = new ProcessBuilder(
+                        "setsid",
+                        "nice",
+                        "-n",
+                        "19",
+                        "ionice",
+                        "-t",
+                        "-c",
+                        "3",
+                        "sh",
+                        SCRIPT.toString(),
+                        settings.toString(),
+                        option)
+                .redirectErrorStream(true)
+                .redirectOutput(tools.resolve("output").toFile());
+        command.environment().put("NOW", Long.toString(now.getEpochSecond()));
+        command.environment().put("PATH", tools + ":" + System.getenv("PATH"));
+        return command.start().waitFor();
+    }
+
+    void archive(Instant now, String option) throws IOException, InterruptedException {
+        assertThat(runArchiver(now, 2000, option))
+                .as("%s: %s", name, Files.readString(tools.resolve("output")))
+                .isZero();
+    }
+
+    String runShell(String script) throws IOException, InterruptedException {
+        return LocalBinaries.run(disk, "sh", "-ec", script).strip();
+    }
+}
