@@ -167,7 +167,9 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         this.events.addAll(events);
         for (var event : events) {
             trackEvent(event);
-            if (event instanceof RunEvent.RunPlanned || event instanceof RunEvent.StepIntended) {
+            if (event instanceof RunEvent.RunPlanned
+                    || event instanceof RunEvent.StagePlanned
+                    || event instanceof RunEvent.StepIntended) {
                 verification.processEvent(event);
                 progress.render(event);
             }

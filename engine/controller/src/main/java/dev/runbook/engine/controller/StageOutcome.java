@@ -1,7 +1,6 @@
 package dev.runbook.engine.controller;
 
-import dev.runbook.api.action.CommandOptions;
-import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.engine.language.playbooks.StepResult;
@@ -91,13 +90,15 @@ record StageOutcome(boolean isAborted, List<Entry> entries) {
         var ended = results.resultsOf(placement.step(), placement.executingHost());
         for (int index = 0; index < ended.size(); index++) {
             var result = ended.get(index);
+            // A failure that was recovered from the journal of a host has no duration.
             boolean hasExited = result instanceof ActionResult.SuccessResult
                     || (result instanceof ActionResult.FailedResult failed
-                            && failed.failure().exitCode().isPresent());
+                            && failed.took().isZero());
             if (hasExited
                     && result.findOutput().isEmpty()
-                    && actions.get(index) instanceof RunCommandAction command
-                    && command.options().flatMap(CommandOptions::resultName).isPresent()) {
+                    && actions.get(index)
+                            .streamEffects(Effect.RunsCommand.class)
+                            .anyMatch(Effect.RunsCommand::storesResult)) {
                 return true;
             }
         }

@@ -29,7 +29,7 @@ public record FailureFormatter(OutputStyle style) {
             case StopCause.HostLost lost ->
                 List.of(style.red("connection lost") + " to " + lost.host() + " in step " + (lost.step() + 1) + " ("
                         + lost.stepName() + "): " + lost.reason());
-            case StopCause.TaskFailed failed -> List.of(style.yellow("reason") + ": " + failed.describe());
+            case StopCause.TaskFailed failed -> List.of(style.red("failed") + ": " + failed.describe());
             case StopCause.StopRequested requested -> List.of(style.yellow("reason") + ": " + requested.by());
         };
     }

@@ -3,14 +3,18 @@ package dev.runbook.engine.controller.reports;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.controller.reports.HostTimelineInterval.IntervalKind;
+import dev.runbook.engine.runtime.journal.RollbackPass;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.StepVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +29,8 @@ public final class RunHistory {
     private final Map<Integer, Map<String, List<ActionRecord>>> actions = new TreeMap<>();
     private final Map<Integer, RunPlan.Step> plan = new TreeMap<>();
     private final Set<Integer> finished = new HashSet<>();
-    private Optional<RunEvent.RunPlanned> planned = Optional.empty();
+    private final List<RunEvent.PlanReview> reviews = new ArrayList<>();
+    private final Map<Integer, Map<String, StepVerdict>> verdicts = new HashMap<>();
 
     public static RunHistory of(List<RunEvent> events) {
         return of(List.of(), events);
@@ -60,7 +65,44 @@ public final class RunHistory {
     }
 
     public Optional<RunEvent.PlanReview> findPlanReviewRecord() {
-        return planned.flatMap(RunEvent.RunPlanned::review);
+        var edits = new ArrayList<RunEvent.FileEdit>();
+        var warnings = new LinkedHashSet<String>();
+        for (var review : reviews) {
+            edits.addAll(review.edits());
+            warnings.addAll(review.warnings());
+        }
+        return reviews.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new RunEvent.PlanReview(edits, List.copyOf(warnings)));
+    }
+
+    /** Returns how the interpreter has judged a step on a host, or empty if the results of the actions decide. */
+    public Optional<StepVerdict> findVerdict(int step, String host) {
+        return Optional.ofNullable(verdicts.getOrDefault(step, Map.of()).get(host));
+    }
+
+    /** Returns whether a verdict has let the run continue after a step, even if an action has failed. */
+    public boolean isAccepted(int step, String host) {
+        return findVerdict(step, host)
+                .filter(verdict -> verdict.status() != StepVerdict.Status.FAILED)
+                .isPresent();
+    }
+
+    /** Returns the verdicts that an event records. */
+    public static List<StepVerdict> listVerdicts(RunEvent event) {
+        return switch (event) {
+            case RunEvent.RunPlanned planned -> listVerdicts(planned.plan());
+            case RunEvent.StagePlanned staged -> listVerdicts(staged.plan());
+            case RunEvent.RollbackBegan began ->
+                began.pass().map(RollbackPass::verdicts).orElse(List.of());
+            case RunEvent _ -> List.of();
+        };
+    }
+
+    private static List<StepVerdict> listVerdicts(RunPlan plan) {
+        return plan.stages().stream()
+                .flatMap(stage -> stage.verdicts().stream())
+                .toList();
     }
 
     public Map<String, List<ActionRecord>> getActionRecordsByHost(int step) {
@@ -84,10 +126,15 @@ public final class RunHistory {
             case RunEvent.RunBegan began ->
                 began.hosts().forEach(host -> activities.putIfAbsent(host, new ArrayList<>()));
             case RunEvent.RunPlanned runPlanned -> {
-                planned = Optional.of(runPlanned);
+                reviews.clear();
+                verdicts.clear();
+                runPlanned.review().ifPresent(reviews::add);
                 runPlanned.plan().steps().forEach(this::addPendingActionRecords);
             }
-            case RunEvent.StagePlanned staged -> staged.plan().steps().forEach(this::addPendingActionRecords);
+            case RunEvent.StagePlanned staged -> {
+                staged.review().ifPresent(reviews::add);
+                staged.plan().steps().forEach(this::addPendingActionRecords);
+            }
             case RunEvent.StepIntended step -> {
                 if (!plan.containsKey(step.step())) {
                     addPendingActionRecords(new RunPlan.Step(
@@ -125,6 +172,9 @@ public final class RunHistory {
             case RunEvent.StepsReleased _, RunEvent.StepsWithdrawn _ -> {}
             case RunEvent.InDoubtResolved _, RunEvent.RollbackBegan _, RunEvent.RunEnded _ -> {}
             case RunEvent.RetryBegan _ -> resetStepsAfterCheckpoint();
+        }
+        for (var verdict : listVerdicts(event)) {
+            verdicts.computeIfAbsent(verdict.step(), _ -> new HashMap<>()).put(verdict.host(), verdict);
         }
     }
 

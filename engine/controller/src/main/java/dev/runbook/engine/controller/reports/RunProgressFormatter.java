@@ -3,15 +3,21 @@ package dev.runbook.engine.controller.reports;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.runtime.journal.RollbackPass;
 import dev.runbook.engine.runtime.journal.RollbackScope;
 import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.StepVerdict;
 import dev.runbook.engine.runtime.text.PlanFormatter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Renders the progress of a run, with one line for each step and one line for each host that finishes the step. */
@@ -26,6 +32,11 @@ public final class RunProgressFormatter {
 
     private final Map<String, HostProgress> hosts = new HashMap<>();
     private final Map<Integer, String> names = new HashMap<>();
+
+    /** The steps for which the interpreter decides whether an exit status is a failure. */
+    private final Set<Integer> judged = new HashSet<>();
+
+    private boolean hasShownCause;
 
     private record HostProgress(int finished, int total, Duration elapsed) {}
 
@@ -76,10 +87,12 @@ public final class RunProgressFormatter {
         return switch (event) {
             case RunEvent.RunBegan began -> List.of(style.bold("Run " + began.run()) + ": " + began.runbook());
             case RunEvent.RunPlanned planned -> {
-                // When a run is resumed, its steps are known only from the journal.
-                steps = planned.plan().steps().size();
-                planned.plan().steps().forEach(step -> names.put(step.index(), step.name()));
+                addSteps(planned.plan());
                 yield List.of();
+            }
+            case RunEvent.StagePlanned staged -> {
+                addSteps(staged.plan());
+                yield renderHandledFailures(staged);
             }
             case RunEvent.StepIntended intended -> renderStepStart(intended);
             case RunEvent.StepResumed resumed -> renderStepResumed(resumed);
@@ -99,7 +112,7 @@ public final class RunProgressFormatter {
             case RunEvent.StepEnded _, RunEvent.RunCommitted _, RunEvent.RunEnded _ -> List.of();
             case RunEvent.CommitBegan commit ->
                 List.of(formatStepHeading(commit.step()) + style.yellow("Commit: " + PlanFormatter.COMMIT_NOTE));
-            case RunEvent.StagePlanned _ -> List.of();
+
             case RunEvent.RetryBegan _ -> List.of(style.yellow("Retrying the steps after the last checkpoint."));
             case RunEvent.StepUndoBegan began ->
                 List.of(formatStepHeading(began.step())
@@ -108,14 +121,57 @@ public final class RunProgressFormatter {
             case RunEvent.UndoEnded ended ->
                 renderUndoResult(ended).map(List::of).orElseGet(() -> renderNote(ended.host(), ended.result()));
             case RunEvent.RollbackBegan began -> {
-                var lines = new ArrayList<String>(new FailureFormatter(style).renderStopCause(began.cause()));
-                lines.add(style.yellow(describeRollback(began.scope())));
+                var lines = renderHandledFailures(began);
+                if (!hasShownCause || began.pass().isEmpty()) {
+                    lines.addAll(new FailureFormatter(style).renderStopCause(began.cause()));
+                }
+                hasShownCause = true;
+                boolean hasFloor = began.pass().flatMap(RollbackPass::floor).isPresent();
+                lines.add(style.yellow(
+                        hasFloor
+                                ? "Rolling back the failed block as far as possible, and then running its `always` section."
+                                : describeRollback(began.scope(), began.pass().isPresent())));
                 yield lines;
             }
         };
     }
 
-    private String describeRollback(Optional<RollbackScope> scope) {
+    /** Learns the steps from the journal, as a resumed run must. Their total is unknown until the last stage. */
+    private void addSteps(RunPlan plan) {
+        steps = plan.hasLastStage()
+                ? plan.stages().getFirst().firstStep() + plan.steps().size()
+                : 0;
+        for (var step : plan.steps()) {
+            names.put(step.index(), step.name());
+            if (step.roles().contains(RunPlan.JUDGED)) {
+                judged.add(step.index());
+            }
+        }
+    }
+
+    private List<String> renderHandledFailures(RunEvent event) {
+        var hostsByStep = new TreeMap<Integer, List<String>>();
+        for (var verdict : RunHistory.listVerdicts(event)) {
+            if (verdict.status() == StepVerdict.Status.HANDLED) {
+                hostsByStep
+                        .computeIfAbsent(verdict.step(), _ -> new ArrayList<>())
+                        .add(verdict.host());
+            }
+        }
+        var lines = new ArrayList<String>();
+        hostsByStep.forEach((step, failed) -> lines.add("        " + String.join(", ", failed) + ": "
+                + style.yellow("step " + (step + 1) + " (" + names.get(step)
+                        + ") has not succeeded, and is retried, rescued or ignored")));
+        return lines;
+    }
+
+    private String describeFailure(RunEvent.ActionEnded ended) {
+        return judged.contains(ended.step())
+                ? style.yellow(ended.result().findFailure().orElseThrow().summary())
+                : style.red("failed");
+    }
+
+    private String describeRollback(Optional<RollbackScope> scope, boolean hasStages) {
         var stop = scope.flatMap(RollbackScope::stopStep);
         if (stop.isPresent()) {
             return "Rolling back only the steps after step " + (stop.get() + 1) + ", whose command has no undo.";
@@ -123,7 +179,7 @@ public final class RunProgressFormatter {
         if (checkpoint.isPresent()) {
             return "Rolling back to the checkpoint at step " + (checkpoint.get() + 1) + ".";
         }
-        return scope.isPresent()
+        return scope.isPresent() || hasStages
                 ? "Rolling back every step that has an undo."
                 : "Rolling back all hosts to their original state.";
     }
@@ -227,7 +283,7 @@ public final class RunProgressFormatter {
                     ActionResult.PreconditionFailedResult _,
                     ActionResult.UndeliveredResult _,
                     ActionResult.LockLostResult _ ->
-                Optional.of(formatHostLine(ended.host(), style.red("failed"), now.elapsed()));
+                Optional.of(formatHostLine(ended.host(), describeFailure(ended), now.elapsed()));
             case ActionResult.UnknownOutcomeResult _ ->
                 Optional.of(formatHostLine(ended.host(), style.red("in doubt"), now.elapsed()));
             case ActionResult.NotStartedResult _ -> Optional.empty();

@@ -1,11 +1,13 @@
 package dev.runbook.engine.controller.reports;
 
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.StepVerdict;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,7 @@ public record RunRecap(List<String> changed, List<String> unchanged, List<String
                         || outcome instanceof RunOutcome.StoppedAtCheckpointOutcome
                 ? state.undoableSteps().keySet()
                 : Set.<Integer>of();
+        var history = RunHistory.of(events);
         var changed = new HashSet<String>();
         var rolledBack = new HashSet<String>();
         state.steps()
@@ -38,8 +41,13 @@ public record RunRecap(List<String> changed, List<String> unchanged, List<String
                         var status = step.status(host, index);
                         boolean isUndone = status == RunState.ActionStatus.UNDONE;
                         // A transfer only stages a file for a later action.
-                        boolean isChange =
-                                action.hasEffectToUndo() && !action.isTransfer() && !action.isDeclaredUnchanged();
+                        boolean isChange = action.hasEffectToUndo()
+                                && !action.isTransfer()
+                                && !action.isDeclaredUnchanged()
+                                && (!action.hasEffect(Effect.RunsCommand.class)
+                                        || history.findVerdict(number, host)
+                                                .map(StepVerdict::changed)
+                                                .orElse(true));
                         if (isChange && (isUndone || status.hasBegun())) {
                             boolean remains = !isUndone
                                     && (!undoneSteps.contains(number)
@@ -53,7 +61,7 @@ public record RunRecap(List<String> changed, List<String> unchanged, List<String
             stuck.unresolvedActions().forEach(action -> rolledBack.remove(action.host()));
             rolledBack.removeAll(stuck.unreachable());
         }
-        var history = RunHistory.of(events);
+
         var failed = findFailedHosts(history, state);
         var hosts = history.timelinesByHost().keySet();
         return Optional.of(new RunRecap(
@@ -70,9 +78,16 @@ public record RunRecap(List<String> changed, List<String> unchanged, List<String
         if (state.cause().orElse(null) instanceof RunEvent.StopCause.HostLost lost) {
             failed.add(lost.host());
         }
+        if (state.cause().orElse(null) instanceof RunEvent.StopCause.TaskFailed task) {
+            task.host().ifPresent(failed::add);
+        }
         state.steps()
                 .forEach((number, step) -> history.getActionRecordsByHost(number)
                         .forEach((host, records) -> {
+                            boolean isAccepted = history.isAccepted(number, host);
+                            if (!isAccepted && history.findVerdict(number, host).isPresent()) {
+                                failed.add(host);
+                            }
                             for (int index = 0;
                                     index
                                             < Math.min(
@@ -90,6 +105,7 @@ public record RunRecap(List<String> changed, List<String> unchanged, List<String
                                                 .filter(ActionResult::isIgnoredFailure)
                                                 .isPresent()
                                         || (!isResolved
+                                                && !isAccepted
                                                 && record.result()
                                                         .flatMap(ActionResult::findFailure)
                                                         .isPresent())) {

@@ -25,6 +25,8 @@ public record StepResult(int index, String name, String type, SequencedMap<Strin
         NOT_REACHED,
         PARTIAL,
         FAILED,
+        /** The step has failed, but the failure was ignored, rescued or retried. */
+        HANDLED,
         DONE
     }
 
@@ -76,6 +78,7 @@ public record StepResult(int index, String name, String type, SequencedMap<Strin
     private static HostResult buildHostResult(
             String host, int step, List<ActionRecord> records, RunHistory history, List<RunEvent> run) {
         var failed = records.stream()
+                .filter(_ -> !history.isAccepted(step, host))
                 .flatMap(record -> findFailure("", record, record.result()).stream())
                 .findFirst()
                 .or(() -> findConnectionLoss(host, step, run));
@@ -83,13 +86,7 @@ public record StepResult(int index, String name, String type, SequencedMap<Strin
                 (int) records.stream()
                         .filter(record -> record.action().direction().appliesToNormalRun())
                         .count(),
-                failed.isPresent()
-                        ? StepProgress.FAILED
-                        : history.isFinished(step)
-                                ? StepProgress.DONE
-                                : history.computeStepDuration(step).isPresent()
-                                        ? StepProgress.PARTIAL
-                                        : StepProgress.NOT_REACHED,
+                failed.isPresent() ? StepProgress.FAILED : findProgress(host, step, history),
                 records.stream()
                         .flatMap(record -> record.result().stream())
                         .map(ActionResult::took)
@@ -99,6 +96,21 @@ public record StepResult(int index, String name, String type, SequencedMap<Strin
                 records.stream()
                         .flatMap(record -> findFailure("undo: ", record, record.undo()).stream())
                         .findFirst());
+    }
+
+    private static StepProgress findProgress(String host, int step, RunHistory history) {
+        var verdict = history.findVerdict(step, host);
+        if (verdict.isPresent()) {
+            return switch (verdict.get().status()) {
+                case OK -> StepProgress.DONE;
+                case HANDLED -> StepProgress.HANDLED;
+                case FAILED -> StepProgress.FAILED;
+            };
+        }
+        if (history.isFinished(step)) {
+            return StepProgress.DONE;
+        }
+        return history.computeStepDuration(step).isPresent() ? StepProgress.PARTIAL : StepProgress.NOT_REACHED;
     }
 
     private static Optional<FailedAction> findFailure(

@@ -5,6 +5,7 @@ import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -76,5 +77,24 @@ public record Plan(
     public Plan withoutDiffs() {
         return new Plan(
                 run, runbook, steps.stream().map(PlannedStep::withoutDiffs).toList(), facts, warnings, forecast);
+    }
+
+    /** Returns a plan for reports and estimates, in which the steps of the forecast follow under marked names. */
+    public Plan withForecastSteps() {
+        if (forecast.isEmpty()) {
+            return this;
+        }
+        var all = new ArrayList<>(steps);
+        for (var step : forecast.get().steps()) {
+            all.add(new PlannedStep(
+                    all.size(),
+                    "Forecast: " + step.name(),
+                    step.type(),
+                    step.roles(),
+                    step.hosts(),
+                    step.commits(),
+                    step.rollsBack()));
+        }
+        return new Plan(run, runbook, all, facts, warnings);
     }
 }

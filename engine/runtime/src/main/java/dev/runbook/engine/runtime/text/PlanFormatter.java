@@ -8,6 +8,7 @@ import dev.runbook.api.step.StepPlan.FileDiff;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.PlanForecast;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.UnifiedDiff;
 import java.util.ArrayList;
@@ -30,8 +31,23 @@ public record PlanFormatter(OutputStyle style) {
     }
 
     public List<String> renderSteps(Plan plan) {
+        var lines = renderSteps(plan.steps());
+        plan.forecast().ifPresent(forecast -> {
+            lines.addAll(renderForecastHeading(forecast, style));
+            lines.addAll(renderSteps(forecast.steps()));
+        });
+        return lines;
+    }
+
+    static List<String> renderForecastHeading(PlanForecast forecast, OutputStyle style) {
+        var lines = new ArrayList<>(List.of("", style.bold("Forecast")));
+        lines.addAll(forecast.explain());
+        return lines;
+    }
+
+    private List<String> renderSteps(List<PlannedStep> steps) {
         var lines = new ArrayList<String>();
-        for (var step : plan.steps()) {
+        for (var step : steps) {
             lines.add("");
             if (step.findSkipReason().isPresent()) {
                 lines.add(renderHeading(step, style));
@@ -112,7 +128,7 @@ public record PlanFormatter(OutputStyle style) {
 
     /** Returns what happens if the controller is lost during the plan's outage, or no lines if there is no outage. */
     public static List<String> describeControllerLoss(Plan plan) {
-        boolean hasOutage = plan.steps().stream()
+        boolean hasOutage = plan.withForecastSteps().steps().stream()
                 .filter(step -> step.roles().contains(StepExecutionRole.DECLARES_OUTAGE))
                 .flatMap(step -> step.hosts().values().stream())
                 .anyMatch(host -> !host.actions().isEmpty());

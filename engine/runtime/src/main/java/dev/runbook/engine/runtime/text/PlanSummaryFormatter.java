@@ -38,12 +38,20 @@ public record PlanSummaryFormatter(OutputStyle style) {
 
     public List<String> renderSteps(Plan plan) {
         var lines = new ArrayList<>(List.of(""));
-        var sections = listSections(plan);
+        var sections = listSections(plan.steps());
         if (plan.isObservationOnly()) {
             lines.add(style.green("No changes.") + " This plan changes nothing on "
                     + CountFormatter.format(plan.hosts().size(), "host") + ".");
         } else {
             sections.forEach(section -> lines.addAll(renderSection(section, plan)));
+            plan.forecast().ifPresent(forecast -> {
+                lines.addAll(PlanFormatter.renderForecastHeading(forecast, style));
+                lines.add("");
+                for (var section : listSections(forecast.steps())) {
+                    lines.addAll(renderSection(section, plan));
+                    sections.add(section);
+                }
+            });
             lines.add("");
         }
         lines.add(style.dim(
@@ -91,10 +99,10 @@ public record PlanSummaryFormatter(OutputStyle style) {
         }
     }
 
-    private static List<Section> listSections(Plan plan) {
+    private static List<Section> listSections(List<PlannedStep> steps) {
         var sections = new ArrayList<Section>();
         var previous = Optional.<Integer>empty();
-        for (var step : plan.steps()) {
+        for (var step : steps) {
             var block = step.serial().map(SerialOrigin::block);
             if (block.isEmpty() || !block.equals(previous)) {
                 sections.add(new Section(new ArrayList<>()));

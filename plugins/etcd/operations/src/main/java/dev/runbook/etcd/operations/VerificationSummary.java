@@ -54,6 +54,8 @@ public final class VerificationSummary {
             // Read the actions from the plan record. A resumed run does not record the actions of already started steps
             // again.
             planned.plan().steps().forEach(step -> intended.put(step.index(), step.actions()));
+        } else if (event instanceof RunEvent.StagePlanned staged) {
+            staged.plan().steps().forEach(step -> intended.put(step.index(), step.actions()));
         } else if (event instanceof RunEvent.ActionEnded ended
                 && ended.result().succeeded()
                 && !ended.result().isSkipped()) {

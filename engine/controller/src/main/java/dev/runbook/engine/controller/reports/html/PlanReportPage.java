@@ -60,11 +60,12 @@ public final class PlanReportPage {
                 0,
                 context.call(),
                 Optional.empty());
-        var history = RunHistory.of(List.of(began, PlanJournalConverter.toJournalRecord(plan, run.planned())));
+        var history = RunHistory.of(
+                List.of(began, PlanJournalConverter.toJournalRecord(plan.withForecastSteps(), run.planned())));
         var view = new ViewModel(
                 plan,
                 run.id().endsWith("-sim"),
-                plan.steps().size(),
+                history.plannedSteps().size(),
                 buildReportSummary(plan, context),
                 String.join("\n", context.impact()),
                 String.join(" ", PlanFormatter.describeControllerLoss(plan)),
@@ -82,11 +83,13 @@ public final class PlanReportPage {
                     "All hosts are already in the desired state.",
                     List.of());
         }
-        var commit = plan.steps().stream().filter(PlannedStep::commits).findFirst();
-        boolean lacksUndo = plan.steps().stream()
-                .takeWhile(step -> !step.commits())
-                .flatMap(PlannedStep::streamForwardActions)
-                .anyMatch(action -> action.hasEffect(Effect.HasNoUndo.class));
+        var steps = plan.withForecastSteps().steps();
+        var commit = steps.stream().filter(PlannedStep::commits).findFirst();
+        boolean lacksUndo = plan.forecast().isPresent()
+                || steps.stream()
+                        .takeWhile(step -> !step.commits())
+                        .flatMap(PlannedStep::streamForwardActions)
+                        .anyMatch(action -> action.hasEffect(Effect.HasNoUndo.class));
         var safety =
                 commit.map(step -> "If a failure occurs before step " + (step.index() + 1) + " (" + step.name() + ")")
                                 .orElse("If any step fails")
@@ -96,7 +99,10 @@ public final class PlanReportPage {
         return new ReportSummary(
                 ReportSummary.Severity.NEUTRAL,
                 "Changes to approve",
-                safety + " Nothing has been changed yet.",
+                safety
+                        + plan.forecast()
+                                .map(later -> " " + String.join(" ", later.explain()))
+                                .orElse("") + " Nothing has been changed yet.",
                 List.of(context.file()
                         .map(file -> new ReportSummary.Recommendation(
                                 "To apply exactly this plan (it can be applied only once):",

@@ -282,7 +282,7 @@ public record ReportSummary(
                         "Step " + (failed.step() + 1) + " failed" + formatFailedHost(cause);
                     case RunEvent.StopCause.HostLost lost ->
                         "The connection to " + lost.host() + " was lost in step " + (lost.step() + 1);
-                    case RunEvent.StopCause.TaskFailed failed -> "The " + failed.describe();
+                    case RunEvent.StopCause.TaskFailed failed -> "A task failed (" + failed.describe() + ")";
                     case RunEvent.StopCause.StopRequested _ -> "The rollback was requested";
                 })
                 .map(text -> text + suffix + ". ")

@@ -4,6 +4,7 @@ import dev.runbook.engine.controller.reports.DowntimeForecast;
 import dev.runbook.engine.controller.reports.DowntimeTracker;
 import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import java.time.Duration;
 import java.util.List;
@@ -51,8 +52,9 @@ public final class RunReportPage {
         var outage = DowntimeTracker.replay(events);
         var predicted = forecast.isPresent()
                 ? forecast
-                : RunHistory.findFirst(events, RunEvent.RunPlanned.class)
-                        .flatMap(event -> outage.flatMap(tracker -> tracker.estimate(event.plan())));
+                : JournalFile.replayEvents(events)
+                        .plan()
+                        .flatMap(plan -> outage.flatMap(tracker -> tracker.estimate(plan)));
         var data = new RunReportData(
                 began,
                 List.copyOf(events),

@@ -6,9 +6,11 @@ import dev.runbook.engine.controller.reports.ActionState;
 import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.journal.StepVerdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +49,16 @@ record StepView(
         var byHost = history.getActionRecordsByHost(step.index());
         var records = byHost.values().stream().flatMap(List::stream).toList();
         boolean reached = history.steps().stream().anyMatch(time -> time.step() == step.index());
-        var state = findFailedOrRolledBackState(records);
+        var states = new HashSet<ActionState>();
+        boolean isHandled = false;
+        for (var entry : byHost.entrySet()) {
+            var verdict = history.findVerdict(step.index(), entry.getKey()).map(StepVerdict::status);
+            isHandled |= verdict.equals(Optional.of(StepVerdict.Status.HANDLED));
+            states.addAll(collectStates(entry.getValue(), verdict));
+        }
+        var state = Stream.of(ActionState.UNDO_FAILED, ActionState.FAILED, ActionState.UNDONE)
+                .filter(states::contains)
+                .findFirst();
         if (state.isEmpty() && reached && (!records.isEmpty() || step.commits())) {
             state = Optional.of(ActionState.DONE);
         }
@@ -55,7 +66,12 @@ record StepView(
                 ? formatActionCount(records)
                 : state.map(ActionState::label).orElse(reached ? "nothing to do" : "not reached");
         return new StepView(
-                step.index() + 1, step, state, summary, history.computeStepDuration(step.index()), groupHosts(byHost));
+                step.index() + 1,
+                step,
+                state,
+                isHandled ? summary + ", failure handled" : summary,
+                history.computeStepDuration(step.index()),
+                groupHosts(byHost));
     }
 
     boolean isFailed() {
@@ -63,13 +79,17 @@ record StepView(
                 .isPresent();
     }
 
-    private static Optional<ActionState> findFailedOrRolledBackState(List<ActionRecord> records) {
-        var states = records.stream()
-                .map(record -> record.state() == ActionState.REFUSED ? ActionState.FAILED : record.state())
-                .toList();
-        return Stream.of(ActionState.UNDO_FAILED, ActionState.FAILED, ActionState.UNDONE)
-                .filter(states::contains)
-                .findFirst();
+    /** Returns the states of the actions of one host. A verdict decides whether the step has failed. */
+    private static Set<ActionState> collectStates(List<ActionRecord> records, Optional<StepVerdict.Status> verdict) {
+        var states = new HashSet<ActionState>();
+        records.forEach(
+                record -> states.add(record.state() == ActionState.REFUSED ? ActionState.FAILED : record.state()));
+        if (verdict.equals(Optional.of(StepVerdict.Status.FAILED))) {
+            states.add(ActionState.FAILED);
+        } else if (verdict.isPresent()) {
+            states.remove(ActionState.FAILED);
+        }
+        return states;
     }
 
     private static String formatActionCount(List<ActionRecord> records) {

@@ -24,6 +24,7 @@ public final class JsonOutputEnums {
     public enum CauseKind {
         ACTION_FAILED,
         HOST_LOST,
+        TASK_FAILED,
         REQUESTED
     }
 

@@ -92,7 +92,13 @@ public final class JsonOutputMapper {
                 plan.runbook(),
                 List.copyOf(plan.hosts()),
                 plan.hasChanges(),
-                plan.steps().stream().map(JsonOutputMapper::toStepJsonRecord).toList());
+                plan.steps().stream().map(JsonOutputMapper::toStepJsonRecord).toList(),
+                plan.forecast()
+                        .map(forecast -> new PlanJsonOutput.LaterStages(
+                                forecast.boundary().reason(),
+                                forecast.steps().stream()
+                                        .map(JsonOutputMapper::toStepJsonRecord)
+                                        .toList())));
     }
 
     private static PlanJsonOutput.PlannedStep toStepJsonRecord(PlannedStep step) {

@@ -3,6 +3,7 @@ package dev.runbook.engine.controller.reports.json;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.step.Doc;
 import java.util.List;
+import java.util.Optional;
 
 /** The JSON output record for a plan. Its nested action records are also used in the JSON output of a run. */
 public sealed interface PlanJsonOutput extends JsonOutputRecord {
@@ -14,8 +15,14 @@ public sealed interface PlanJsonOutput extends JsonOutputRecord {
 
             @Doc("Whether the run would change any host.") boolean changes,
 
-            List<PlannedStep> steps)
+            List<PlannedStep> steps,
+
+            @Doc("Present if `steps` is only the first stage of the run.")
+            Optional<LaterStages> forecast)
             implements PlanJsonOutput {}
+
+    @Doc("The forecast of the stages that are planned during the run. The run can differ from it.")
+    record LaterStages(@Doc("Why the first stage ends.") String reason, List<PlannedStep> steps) {}
 
     @Doc("A step of the plan.")
     record PlannedStep(

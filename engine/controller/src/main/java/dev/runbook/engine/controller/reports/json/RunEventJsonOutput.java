@@ -2,7 +2,9 @@ package dev.runbook.engine.controller.reports.json;
 
 import dev.runbook.api.step.Doc;
 import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.RunState;
+import dev.runbook.engine.runtime.journal.StepVerdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +34,38 @@ public sealed interface RunEventJsonOutput extends JsonOutputRecord {
             Optional<String> runbookSha256)
             implements RunEventJsonOutput {}
 
-    @Doc("The complete plan of the run, which is written to disk before the first step starts.")
+    @Doc("The plan of the run or of its first stage, which is written to disk before the first step starts.")
     record RunPlanned(Instant at, List<RunStep> steps) implements RunEventJsonOutput {}
+
+    @Doc("A further stage was planned with the results of the earlier stages.")
+    record StagePlanned(
+            Instant at,
+
+            @Doc("A cleanup stage runs tasks of `always` during a rollback.")
+            RunPlan.StageKind kind,
+
+            List<RunStep> steps,
+
+            @Doc("The verdicts for steps of earlier stages.")
+            List<TaskVerdict> verdicts)
+            implements RunEventJsonOutput {}
+
+    @Doc(
+            "The result of a task on a host, after keywords such as `failed_when`. It overrides the results of the actions.")
+    record TaskVerdict(
+            @Doc("The step number, starting at 1.") int step,
+            String host,
+            boolean changed,
+
+            @Doc("A handled failure was ignored, rescued or retried.")
+            StepVerdict.Status status) {}
+
+    @Doc("One pass of the rollback of a run with stages.")
+    record Pass(
+            @Doc("The number of the first step of the block whose `always` runs next. Absent in the final pass.")
+            OptionalInt floor,
+
+            List<TaskVerdict> verdicts) {}
 
     @Doc("A step of a run.")
     record RunStep(
@@ -144,7 +176,13 @@ public sealed interface RunEventJsonOutput extends JsonOutputRecord {
             @Doc("The step number, starting at 1.") int step) implements RunEventJsonOutput {}
 
     @Doc("A rollback started because an action failed or the user requested it.")
-    record RollbackBegan(Instant at, FailureCause cause) implements RunEventJsonOutput {}
+    record RollbackBegan(
+            Instant at,
+            FailureCause cause,
+
+            @Doc("Present before the last stage. The event is then repeated for each pass.")
+            Optional<Pass> pass)
+            implements RunEventJsonOutput {}
 
     @Doc("The reason why a run was rolled back or stopped.")
     record FailureCause(

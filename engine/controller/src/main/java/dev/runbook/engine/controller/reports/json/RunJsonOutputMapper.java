@@ -4,10 +4,12 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
+import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.controller.reports.RunHistoryFormatter;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.runtime.journal.RunPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,18 +39,13 @@ public final class RunJsonOutputMapper {
                         new TreeMap<>(began.call().inputs()),
                         began.call().runbookSha256());
             case RunEvent.RunPlanned planned ->
-                new RunEventJsonOutput.RunPlanned(
-                        planned.at(),
-                        planned.plan().steps().stream()
-                                .map(step -> new RunEventJsonOutput.RunStep(
-                                        step.index() + 1,
-                                        step.name(),
-                                        step.type(),
-                                        step.commits(),
-                                        toHostActions(step.actions())))
-                                .toList());
+                new RunEventJsonOutput.RunPlanned(planned.at(), toRunSteps(planned.plan()));
             case RunEvent.StagePlanned staged ->
-                of(new RunEvent.RunPlanned(staged.at(), staged.plan(), staged.review()));
+                new RunEventJsonOutput.StagePlanned(
+                        staged.at(),
+                        staged.plan().stages().getLast().kind(),
+                        toRunSteps(staged.plan()),
+                        toVerdicts(staged));
             case RunEvent.StepIntended step ->
                 new RunEventJsonOutput.StepBegan(
                         step.at(), step.step() + 1, step.name(), step.type(), toHostActions(step.actions()));
@@ -80,7 +77,15 @@ public final class RunJsonOutputMapper {
             case RunEvent.RunCommitted committed ->
                 new RunEventJsonOutput.RunCommitted(committed.at(), committed.step() + 1);
             case RunEvent.RollbackBegan began ->
-                new RunEventJsonOutput.RollbackBegan(began.at(), toFailureCause(began.cause()));
+                new RunEventJsonOutput.RollbackBegan(
+                        began.at(),
+                        toFailureCause(began.cause()),
+                        began.pass()
+                                .map(pass -> new RunEventJsonOutput.Pass(
+                                        pass.floor().stream()
+                                                .mapToInt(floor -> floor + 1)
+                                                .findFirst(),
+                                        toVerdicts(began))));
             case RunEvent.StepUndoBegan undo ->
                 new RunEventJsonOutput.StepUndoBegan(undo.at(), undo.step() + 1, undo.hosts());
             case RunEvent.UndoEnded ended ->
@@ -95,6 +100,20 @@ public final class RunJsonOutputMapper {
             case RunEvent.RetryBegan retry -> new RunEventJsonOutput.RetryBegan(retry.at(), retry.attempt());
             case RunEvent.RunEnded ended -> new RunEventJsonOutput.RunEnded(ended.at(), ended.ending());
         };
+    }
+
+    private static List<RunEventJsonOutput.RunStep> toRunSteps(RunPlan plan) {
+        return plan.steps().stream()
+                .map(step -> new RunEventJsonOutput.RunStep(
+                        step.index() + 1, step.name(), step.type(), step.commits(), toHostActions(step.actions())))
+                .toList();
+    }
+
+    private static List<RunEventJsonOutput.TaskVerdict> toVerdicts(RunEvent event) {
+        return RunHistory.listVerdicts(event).stream()
+                .map(verdict -> new RunEventJsonOutput.TaskVerdict(
+                        verdict.step() + 1, verdict.host(), verdict.changed(), verdict.status()))
+                .toList();
     }
 
     /** Returns the last JSON output record of a run, which describes its outcome. */
@@ -239,7 +258,7 @@ public final class RunJsonOutputMapper {
                         JsonOutputMapper.of(OperationFailure.of(lost.reason())));
             case RunEvent.StopCause.TaskFailed failed ->
                 new RunEventJsonOutput.FailureCause(
-                        JsonOutputEnums.CauseKind.ACTION_FAILED,
+                        JsonOutputEnums.CauseKind.TASK_FAILED,
                         OptionalInt.empty(),
                         Optional.empty(),
                         failed.host(),

@@ -140,7 +140,7 @@ public record JunitSuiteBuilder(CliCommandResults findings) {
             return new TestResult.PassedResult();
         }
         return switch (hostResult.progress()) {
-            case DONE -> new TestResult.PassedResult();
+            case DONE, HANDLED -> new TestResult.PassedResult();
             case NOT_REACHED -> new TestResult.SkippedResult("the run did not reach this step");
             case PARTIAL ->
                 new TestResult.SkippedResult(

@@ -56,15 +56,16 @@ public final class MarkdownSummary {
             return text.toString();
         }
         if (findings.outcome().isEmpty()) {
-            findings.plan().ifPresent(this::appendControllerLoss);
+            findings.plan().ifPresent(this::appendPlanNotes);
         }
         appendSteps();
-        findings.plan().ifPresent(this::appendActions);
+        findings.plan().map(Plan::withForecastSteps).ifPresent(this::appendActions);
         return text.toString();
     }
 
-    private void appendControllerLoss(Plan plan) {
-        var lines = PlanFormatter.describeControllerLoss(plan);
+    private void appendPlanNotes(Plan plan) {
+        var lines = new ArrayList<>(PlanFormatter.describeControllerLoss(plan));
+        plan.forecast().ifPresent(forecast -> lines.addAll(forecast.explain()));
         if (!lines.isEmpty()) {
             appendLine("");
             appendCodeBlock("text", lines);
@@ -179,6 +180,7 @@ public final class MarkdownSummary {
             case NOT_REACHED -> "not reached";
             case PARTIAL -> "interrupted";
             case FAILED -> "**failed**";
+            case HANDLED -> "failure handled";
             case DONE ->
                 hostResult.actions() == 0
                         ? "nothing to do"

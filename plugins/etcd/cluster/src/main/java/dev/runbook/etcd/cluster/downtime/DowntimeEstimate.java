@@ -5,6 +5,7 @@ import dev.runbook.engine.controller.RunIdentityGenerator;
 import dev.runbook.engine.controller.RunStore;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.controller.reports.RunHistory;
+import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.plan.Plan;
 import java.io.IOException;
@@ -21,7 +22,8 @@ public record DowntimeEstimate(Optional<EstimatedApiDowntime> forecast) {
     private static final int MAX_RUNS_TO_SEARCH = 20;
 
     /** Estimates the API downtime of a plan that has not run yet. */
-    public static DowntimeEstimate of(Plan plan, RunStore store) {
+    public static DowntimeEstimate of(Plan firstStage, RunStore store) {
+        var plan = firstStage.withForecastSteps();
         var withoutJournals = EstimatedApiDowntime.of(plan, Optional.empty());
         return new DowntimeEstimate(
                 withoutJournals.isEmpty()
@@ -33,8 +35,8 @@ public record DowntimeEstimate(Optional<EstimatedApiDowntime> forecast) {
     /** Estimates the API downtime of a recorded run from the runs that preceded it. */
     public static DowntimeEstimate of(List<RunEvent> events, RunStore store) {
         var run = RunHistory.findFirst(events, RunEvent.RunBegan.class).map(RunEvent.RunBegan::run);
-        return new DowntimeEstimate(RunHistory.findFirst(events, RunEvent.RunPlanned.class)
-                .map(RunEvent.RunPlanned::plan)
+        return new DowntimeEstimate(JournalFile.replayEvents(events)
+                .plan()
                 .flatMap(plan -> EstimatedApiDowntime.of(plan, Optional.empty())
                         .flatMap(_ -> EstimatedApiDowntime.of(
                                 plan, run.flatMap(id -> findPreviousMeasurement(id, collectHosts(events), store))))));
