@@ -49,6 +49,7 @@ import dev.runbook.engine.controller.reports.json.CliJsonOutput;
 import dev.runbook.engine.controller.reports.json.JsonLinesWriter;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
+import dev.runbook.etcd.cluster.wal.HistoryCache;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -133,6 +134,8 @@ public final class Main implements Runnable {
         var args = prepareProcessOrExit(arguments);
         new DecryptedFileCleaner(StateDirectory.openRunStore(), Clock.systemUTC())
                 .removeLeftoverFiles(note -> System.err.println(formatError(note)));
+        new HistoryCache(StateDirectory.resolveHistoryCache())
+                .removeExpiredFiles(note -> System.err.println(formatError(note)));
         int code = executeCommandLine(args);
         if (code != 0 || hasOtherNonDaemonThreads()) {
             System.exit(code);

@@ -5,6 +5,7 @@ import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.demo.ContainerDemo;
 import dev.runbook.cli.demo.DemoCommand;
 import dev.runbook.cli.history.HistoryPrinter;
+import dev.runbook.cli.history.HistorySession;
 import dev.runbook.cli.history.UndoChangeCommand;
 import dev.runbook.cli.inventory.BackupStoreConnector;
 import dev.runbook.cli.inventory.ClusterSession;
@@ -19,11 +20,11 @@ import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
-import dev.runbook.etcd.cluster.wal.ClusterLogs;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.history.UnreachablePointException;
 import dev.runbook.etcd.objects.history.ChangeGroup;
 import dev.runbook.etcd.objects.history.ChangeSummarizer;
+import dev.runbook.etcd.objects.history.HistoryRows;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterException;
@@ -112,8 +113,10 @@ public final class TestClusterDemo implements ContainerDemo {
 
         terminal.println("");
         var until = scenario.restoresPointInTime()
-                ? Long.toString(
-                        showHistory(terminal, inventories, connections).first().revision() - 1)
+                ? Long.toString(showHistory(terminal, inventories, connections, locateHistory(fleet))
+                                .first()
+                                .revision()
+                        - 1)
                 : "";
         printHeading(
                 terminal,
@@ -160,30 +163,46 @@ public final class TestClusterDemo implements ContainerDemo {
         var before = scenario.readContent(terminal, fleet);
         scenario.causeAccident(terminal, fleet);
         terminal.println("");
-        var range =
-                showHistory(terminal, List.of(fleet.inventory()), connections).formatRange();
+        var directories = locateHistory(fleet);
+        var range = showHistory(terminal, List.of(fleet.inventory()), connections, directories)
+                .formatRange();
         terminal.println("$ "
                 + SuggestedCommand.of("history", "undo", range).withInventory().with("--yes"));
         var arguments = new ArrayList<>(List.of(range, "-i", fleet.inventory().toString(), "--yes"));
         arguments.addAll(connections.toArguments());
-        boolean isUndone = new CommandLine(new UndoChangeCommand()).execute(arguments.toArray(String[]::new)) == 0
-                && scenario.readContent(terminal, fleet).equals(before);
+        boolean isUndone =
+                new CommandLine(new UndoChangeCommand(directories)).execute(arguments.toArray(String[]::new)) == 0
+                        && scenario.readContent(terminal, fleet).equals(before);
         terminal.println("");
         return isUndone;
     }
 
+    /** Returns directories that are removed with the test cluster. */
+    private static HistorySession.Directories locateHistory(TestCluster fleet) {
+        return new HistorySession.Directories(
+                fleet.directory().resolve("cache"), fleet.directory().resolve("old-values"));
+    }
+
     /** Prints the history, and returns the change that it marks. */
-    private static ChangeGroup showHistory(Terminal terminal, List<Path> inventories, ConnectionOptions connections)
+    private static ChangeGroup showHistory(
+            Terminal terminal,
+            List<Path> inventories,
+            ConnectionOptions connections,
+            HistorySession.Directories directories)
             throws UsageException, IOException {
         terminal.println("$ " + SuggestedCommand.of("history").withInventory().with("--last", "2"));
         try (var session =
-                ClusterSession.open(terminal, inventories, connections).orElseThrow()) {
-            var history = new ClusterLogs(session.fleet(), session.facts()).readHistory();
-            var summary = ChangeSummarizer.read(history, "", false, Optional.empty(), Long.MAX_VALUE, Long.MAX_VALUE);
-            var marked = new HistoryPrinter(terminal, history, Optional.empty(), List.of(), Optional.of(List.of()))
-                    .print(summary, 2, true);
+                        ClusterSession.open(terminal, inventories, connections).orElseThrow();
+                var scratch = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+            var history = new HistorySession(terminal, session, directories, scratch, false).history();
+            var rows = HistoryRows.of(
+                    ChangeSummarizer.read(
+                            history.changes(), "", false, Optional.empty(), Long.MAX_VALUE, Long.MAX_VALUE),
+                    2,
+                    true);
+            new HistoryPrinter(terminal, history, List.of(), Optional.of(List.of())).print(rows);
             terminal.println("");
-            return marked.orElseThrow();
+            return rows.marked().orElseThrow();
         } catch (UnreachablePointException | InvalidSnapshotException e) {
             throw new IOException(e.getMessage(), e);
         }

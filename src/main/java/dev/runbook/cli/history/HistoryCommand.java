@@ -12,14 +12,13 @@ import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
-import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
-import dev.runbook.etcd.cluster.wal.ClusterLogs;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.encryption.EncryptionConfiguration;
-import dev.runbook.etcd.core.history.ChangeHistory;
+import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.UnreachablePointException;
 import dev.runbook.etcd.objects.history.ChangeSummarizer;
-import dev.runbook.etcd.objects.history.LoadedHistory;
+import dev.runbook.etcd.objects.history.HistoryRows;
+import dev.runbook.etcd.objects.lookup.ClusterHistory;
 import dev.runbook.etcd.objects.search.BackupSearch;
 import dev.runbook.etcd.objects.search.SnapshotHistory;
 import java.io.IOException;
@@ -27,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Shows the recent changes in a cluster, newest first, and prints the commands that undo one of them."
                         + " With -i, reads the write-ahead logs of the etcd members. With only --from, compares each backup"
-                        + " with the one before it. Makes no changes.")
+                        + " with the one before it. Makes no changes to the cluster. Keeps the old values of the listed changes on this machine.")
 public final class HistoryCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
@@ -55,7 +55,7 @@ public final class HistoryCommand implements Callable<Integer> {
             paramLabel = "BACKUPS",
             description =
                     "A store, a single backup in a store, or a snapshot file. With -i, shows the changes that a restore can"
-                            + " reach from there, also in the logs that an earlier restore retained.")
+                            + " reach from there, also in the logs that an earlier restore retained. An older backup supplies old values.")
     @Nullable
     String from;
 
@@ -66,6 +66,14 @@ public final class HistoryCommand implements Callable<Integer> {
                     "Start the list at this revision, and print the commands that undo its change. Default: undo the newest change or deletion.")
     @Nullable
     Long revision;
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description =
+                    "Start the list at this time, such as 2026-03-06T18:00:00Z. Reads the archive of continuous-backup if the time is older than the log.")
+    @Nullable
+    String until;
 
     @Option(names = "--last", paramLabel = "N", description = "Show the N newest changes (default: 20).")
     int last = 20;
@@ -96,6 +104,7 @@ public final class HistoryCommand implements Callable<Integer> {
         if (last < 1) {
             throw new UsageException("--last " + last + " is invalid; the value must be at least 1");
         }
+        var start = parseStart();
         var terminal = Terminal.forCurrentProcess(output);
         if (from != null && inventory.inventories().isEmpty()) {
             searchBackups(terminal, from);
@@ -107,19 +116,44 @@ public final class HistoryCommand implements Callable<Integer> {
         }
         try (var session = opened.get();
                 var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
-            var backups = new BackupDownloadCache(
-                    terminal::printNote, new BackupStoreConnector(keys, connections), directory, true);
-            var loaded = LoadedHistory.read(
-                    new ClusterLogs(session.fleet(), session.facts()), from, backups, terminal::printNote);
-            print(terminal, loaded.changes(), loaded.snapshot(), decryption.loadConfiguration(terminal, session));
+            var sources =
+                    new HistorySession(terminal, session, HistorySession.Directories.ofUser(), directory, from != null);
+            var stores = new BackupStoreConnector(keys, connections);
+            if (from != null) {
+                sources.continueBackup(from, stores, window -> ClusterHistory.startsBefore(window, start));
+            }
+            sources.history().reachBack(start, start);
+            var encryption = decryption.loadConfiguration(terminal, session);
+            try (var backups = sources.openBackups(Stream.ofNullable(from).toList(), stores, encryption)) {
+                print(
+                        terminal,
+                        sources,
+                        findRows(sources.history(), backups, findRevision(sources, start), encryption));
+            }
         }
         return ExitCode.DONE.number();
     }
 
+    private RecoveryTarget parseStart() throws UsageException {
+        if (until == null) {
+            return revision == null ? new RecoveryTarget.Latest() : new RecoveryTarget.Revision(revision);
+        }
+        if (revision != null) {
+            throw new UsageException("--until and --revision both select the start of the list; pass only one of them");
+        }
+        return RecoveryTarget.parse(until)
+                .filter(RecoveryTarget.Time.class::isInstance)
+                .orElseThrow(
+                        () -> new UsageException(
+                                "--until " + until
+                                        + " is invalid; specify a time with its offset from UTC, such as 2026-03-06T18:00:00Z or 2026-03-06T19:00:00+01:00"));
+    }
+
     private void searchBackups(Terminal terminal, String location)
             throws UsageException, IOException, InvalidSnapshotException {
-        if (revision != null) {
-            throw new UsageException("--revision needs the logs of the etcd members; pass -i FILE, or omit --revision");
+        if (revision != null || until != null) {
+            var option = until == null ? "--revision" : "--until";
+            throw new UsageException(option + " needs the logs of the etcd members; pass -i FILE, or omit " + option);
         }
         try (var backups = SnapshotHistory.open(
                 List.of(location),
@@ -133,29 +167,54 @@ public final class HistoryCommand implements Callable<Integer> {
         }
     }
 
-    private void print(
-            Terminal terminal,
-            ChangeHistory history,
-            Optional<String> snapshot,
-            Optional<EncryptionConfiguration> encryption)
+    /** Returns the revision at which the list starts, or {@link Long#MAX_VALUE} for the newest one. */
+    private long findRevision(HistorySession sources, RecoveryTarget start)
             throws InvalidSnapshotException, UsageException {
-        if (revision != null && (revision <= history.firstRevision() || revision > history.lastRevision())) {
-            throw new UsageException("the change with revision " + revision + " is not in the history, which covers "
-                    + history.describe());
+        var changes = sources.history().changes();
+        if (!ClusterHistory.startsBefore(changes, start) || (revision != null && revision > changes.lastRevision())) {
+            throw new UsageException((revision == null ? "the time " + until : "the change with revision " + revision)
+                    + " is not in the history, which covers " + sources.describeReach());
         }
-        long end = revision == null ? Long.MAX_VALUE : revision;
-        var summary = ChangeSummarizer.read(history, object, all, encryption, end, end);
-        if (summary.skippedRevision() > 0) {
-            terminal.printNote("Only the changes after revision " + summary.skippedRevision()
+        if (start instanceof RecoveryTarget.Time(var time)) {
+            return changes.findRevisionAt(time);
+        }
+        return revision == null ? Long.MAX_VALUE : revision;
+    }
+
+    /** The archive and the backups are large, so they are read only for the marked row and the changes after it. */
+    private HistoryRows findRows(
+            ClusterHistory history, SnapshotHistory backups, long end, Optional<EncryptionConfiguration> encryption)
+            throws IOException, InvalidSnapshotException {
+        while (true) {
+            var rows = HistoryRows.of(
+                    ChangeSummarizer.read(history.changes(), object, all, encryption, end, end),
+                    last,
+                    revision == null && !all);
+            long first = rows.marked().map(row -> row.first().revision()).orElse(0L);
+            // An old value can reveal a change that looked like a status update, or the relation between two rows.
+            if (!history.findOldValues(
+                    history.selectAround(first, end).and(ChangeSummarizer.matchObject(object)), backups)) {
+                return rows;
+            }
+        }
+    }
+
+    private void print(Terminal terminal, HistorySession sources, HistoryRows rows) throws InvalidSnapshotException {
+        var history = sources.history();
+        history.keepRows(rows.listed());
+        sources.reportKeptValues();
+        history.warnings().forEach(warning -> terminal.printNote("warning: " + warning));
+        if (rows.skippedRevision() > 0) {
+            terminal.printNote("Only the changes after revision " + rows.skippedRevision()
                     + " were examined. Use --revision N to see older changes.");
         }
-        new HistoryPrinter(
-                        terminal,
-                        history,
-                        snapshot,
-                        keys.toArguments(),
-                        all ? Optional.empty() : Optional.of(listUndoOptions()))
-                .print(summary, last, revision == null && !all);
+        sources.printOlderSources();
+        var undoOptions = listUndoOptions();
+        history.backup()
+                .or(() -> Optional.ofNullable(from))
+                .ifPresent(name -> undoOptions.addAll(List.of("--from", name)));
+        new HistoryPrinter(terminal, history, keys.toArguments(), all ? Optional.empty() : Optional.of(undoOptions))
+                .print(rows);
     }
 
     /** Returns the options with which {@code history undo} finds the same changes. */

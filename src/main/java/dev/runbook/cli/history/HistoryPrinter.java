@@ -5,15 +5,14 @@ import dev.runbook.cli.snapshot.DisplayFormatter;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.text.ControlCharacterEscaper;
-import dev.runbook.etcd.core.history.ChangeHistory;
 import dev.runbook.etcd.core.history.LogClock;
 import dev.runbook.etcd.core.history.LoggedChange;
-import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.objects.history.ChangeGroup;
-import dev.runbook.etcd.objects.history.ChangeSummarizer;
 import dev.runbook.etcd.objects.history.HistoryJsonOutput;
+import dev.runbook.etcd.objects.history.HistoryRows;
 import dev.runbook.etcd.objects.history.ObjectChange;
+import dev.runbook.etcd.objects.lookup.ClusterHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,26 +21,19 @@ import java.util.stream.Stream;
 /**
  * Prints the changes in a history, and the commands that undo one of them. No value that may be secret is printed.
  *
- * @param snapshot the snapshot that the history continues
  * @param options the options with which the suggested commands read the backups
  * @param undoOptions the further options of {@code history undo}, or empty if that command does not know these groups
  */
 public record HistoryPrinter(
-        Terminal terminal,
-        ChangeHistory history,
-        Optional<String> snapshot,
-        List<String> options,
-        Optional<List<String>> undoOptions) {
+        Terminal terminal, ClusterHistory source, List<String> options, Optional<List<String>> undoOptions) {
     private static final int LISTED_CHANGES = 10;
 
-    /** Prints the newest {@code limit} groups, and the commands that undo the newest one or the probable accident. Returns that group. */
-    public Optional<ChangeGroup> print(ChangeSummarizer summary, int limit, boolean marksAccident) {
-        var all = summary.buildGroups();
-        Optional<ChangeGroup> accident = marksAccident ? summary.findProbableAccident(all) : Optional.empty();
-        var selected = accident.or(() -> all.stream().findFirst());
-        var groups = Stream.concat(all.stream().limit(limit), selected.stream())
-                .distinct()
-                .toList();
+    /** Prints the rows, and the commands that undo the marked one. */
+    public void print(HistoryRows listing) {
+        var history = source.changes();
+        var snapshot = source.backup();
+        var selected = listing.marked();
+        var groups = listing.listed();
         if (terminal.isJsonEnabled()) {
             terminal.emitJson(new HistoryJsonOutput.HistoryWindow(
                     history.firstRevision(),
@@ -50,16 +42,18 @@ public record HistoryPrinter(
                     history.clock().last(),
                     snapshot));
             groups.forEach(group -> terminal.emitJson(toJson(group)));
-            return selected;
+            return;
         }
         terminal.println(snapshot.map(name -> "Reachable from " + name + ": " + history.describe() + ".")
                 .orElse("The history covers " + history.describe()
-                        + ". Pass --from BACKUPS to see what a restore can reach."));
+                        + (source.findArchiveStart().isPresent()
+                                ? "."
+                                : ". Pass --from BACKUPS to see what a restore can reach.")));
         terminal.println("");
         if (selected.isEmpty()) {
             terminal.println(
                     "No matching change was found. Leases, Events and derived records are shown only with --all.");
-            return selected;
+            return;
         }
         var rows = new ArrayList<>(List.of(List.of("", "TIME", "REVISIONS", "CHANGE")));
         groups.forEach(group -> rows.add(List.of(
@@ -70,13 +64,30 @@ public record HistoryPrinter(
                         .map(LogClock::format)
                         .orElse("-"),
                 formatRevision(group),
-                escape(group.describe()))));
+                escape(group.describe()) + describeMissingValues(group))));
         terminal.printLines(DisplayFormatter.alignColumns(rows));
-        if (all.size() > groups.size()) {
-            terminal.println("   Older changes: " + (all.size() - groups.size()) + ". Use --last N to show more.");
+        if (listing.older() > 0) {
+            terminal.println("   Older changes: " + listing.older() + ". Use --last N to show more.");
+        }
+        if (groups.stream().anyMatch(group -> countLostValues(group) > 0)) {
+            terminal.println(
+                    "   Lost values are older than the log, and etcd has discarded them. To search backups for those of the marked row, pass --from BACKUPS.");
         }
         printUndoCommands(selected.get());
-        return selected;
+    }
+
+    private String describeMissingValues(ChangeGroup group) {
+        long lost = countLostValues(group);
+        if (lost > 0) {
+            return " (" + lost + " of " + group.count() + " old values lost)";
+        }
+        return ClusterHistory.listWithoutOldValue(group).isEmpty() ? "" : " (old values not yet read from the archive)";
+    }
+
+    private long countLostValues(ChangeGroup group) {
+        return ClusterHistory.listWithoutOldValue(group).stream()
+                .filter(change -> !source.canSearchArchive(change))
+                .count();
     }
 
     private void printUndoCommands(ChangeGroup group) {
@@ -105,29 +116,24 @@ public record HistoryPrinter(
     }
 
     private Optional<String> buildRestoreCommand(ChangeGroup group) {
-        return isExact(group)
-                ? Optional.of(formatCommand(
-                        List.of("apply", "restore"),
-                        List.of(
-                                "-e",
-                                "snapshot=" + snapshot.orElse("BACKUPS"),
-                                "-e",
-                                "until=" + (group.first().revision() - 1))))
-                : Optional.empty();
+        var inputs = new ArrayList<String>();
+        if (source.backup().isPresent() || !source.isAfterArchiveStart(group.first())) {
+            inputs.addAll(List.of("-e", "snapshot=" + source.backup().orElse("BACKUPS")));
+        }
+        inputs.addAll(List.of("-e", "until=" + (group.first().revision() - 1)));
+        return isExact(group) ? Optional.of(formatCommand(List.of("apply", "restore"), inputs)) : Optional.empty();
     }
 
     private Optional<String> buildUndoCommand(ChangeGroup group) {
-        boolean isReplaced =
-                history instanceof ReplayWindow window && window.source().copy().isPresent();
         if (undoOptions.isEmpty()
-                || isReplaced
+                || source.isReplaced()
                 || group.first().revision() == 0
                 || group.first().object().resource().isEmpty()
                 || group.first().kind() == LoggedChange.Kind.RANGE_DELETION) {
             return Optional.empty();
         }
         var end = new ArrayList<>(undoOptions.get());
-        snapshot.ifPresent(name -> end.addAll(List.of("--from", name)));
+
         if (group.onlyCreates()) {
             end.add("--delete-created");
         }
@@ -152,7 +158,7 @@ public record HistoryPrinter(
     }
 
     private HistoryJsonOutput toJson(ChangeGroup group) {
-        var time = history.clock().estimate(group.first().index());
+        var time = source.changes().clock().estimate(group.first().index());
         return new HistoryJsonOutput.HistoryChange(
                 group.first().revision(),
                 group.last().revision(),
@@ -161,6 +167,7 @@ public record HistoryPrinter(
                 time.latest(),
                 group.has(ObjectChange.Type.DELETED),
                 group.count(),
+                countLostValues(group),
                 group.keys(),
                 group.describe(),
                 Stream.concat(buildUndoCommand(group).stream(), buildRestoreCommand(group).stream())

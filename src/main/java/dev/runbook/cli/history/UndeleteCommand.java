@@ -10,8 +10,9 @@ import dev.runbook.cli.snapshot.DecryptionOptions;
 import dev.runbook.cli.terminal.StateDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
-import dev.runbook.etcd.cluster.wal.ClusterLogs;
+import dev.runbook.engine.formats.io.TemporaryDirectory;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.UnreachablePointException;
 import dev.runbook.etcd.objects.history.ObjectPathArgument;
 import dev.runbook.etcd.objects.search.SnapshotHistory;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -146,48 +148,61 @@ public final class UndeleteCommand implements Callable<Integer> {
                             + " BACKUPS, or both");
         }
         if (inventory.inventories().isEmpty()) {
-            return undelete(terminal, selection, Optional.empty());
+            try (var backups = SnapshotHistory.open(
+                            locations,
+                            new BackupStoreConnector(keys, connections),
+                            StateDirectory.resolveIndexCache(),
+                            decryption.loadConfiguration(),
+                            terminal::printNote);
+                    var client = api.connect(terminal, Optional.empty())) {
+                var plan = new UndeletePlanner(backups, client, selection, buildOptions()).planFromNewestUsableBackup();
+                return api.confirmAndExecute(terminal, plan, client).number();
+            }
         }
         try (var session = ClusterSession.openControlPlane(terminal, inventory.inventories(), connections)
-                .orElseThrow(() -> new UsageException("the inventory is invalid"))) {
-            return undelete(terminal, selection, Optional.of(session));
+                        .orElseThrow(() -> new UsageException("the inventory is invalid"));
+                var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+            var sources = new HistorySession(terminal, session, HistorySession.Directories.ofUser(), directory, false);
+            return undeleteFromHistory(terminal, selection, session, sources);
         }
     }
 
-    private int undelete(Terminal terminal, ObjectSelection selection, Optional<ClusterSession> session)
-            throws IOException, InvalidSnapshotException, UsageException, InterruptedException,
-                    UnreachablePointException {
-        try (var history = SnapshotHistory.open(
-                        locations,
-                        new BackupStoreConnector(keys, connections),
-                        StateDirectory.resolveIndexCache(),
-                        session.isPresent()
-                                ? decryption.loadConfiguration(terminal, session.get())
-                                : decryption.loadConfiguration(),
-                        terminal::printNote);
-                var client = api.connect(terminal, session)) {
-            var planner = new UndeletePlanner(
-                    history,
-                    client,
-                    selection,
-                    new UndeleteOptions(
-                            all,
-                            overwrite,
-                            Optional.ofNullable(targetNamespace),
-                            skipUnreadable,
-                            api.dropUnknownFields,
-                            allowOtherCluster));
-            if (session.isEmpty()) {
-                return api.confirmAndExecute(terminal, planner.planFromNewestUsableBackup(), client)
-                        .number();
-            }
-            terminal.printNote("Reading the database and the write-ahead log");
-            var logs = new ClusterLogs(session.get().fleet(), session.get().facts());
-            var recent = logs.readHistory();
-            logs.failures().forEach(failure -> terminal.printNote("warning: " + failure));
-            return api.confirmAndExecute(terminal, planner.planFromHistory(recent, Instant.now()), client)
-                    .number();
+    private int undeleteFromHistory(
+            Terminal terminal, ObjectSelection selection, ClusterSession session, HistorySession sources)
+            throws IOException, InvalidSnapshotException, UsageException, InterruptedException {
+        var history = sources.history();
+        Predicate<String> isSelected =
+                key -> selection.targets().stream().anyMatch(target -> target.includesEtcdKey(key));
+        // For a deletion that is older than the log, the backups that the user has chosen take precedence.
+        if (locations.isEmpty()) {
+            history.reachBackToDeletion(isSelected);
         }
+        try (var backups = sources.openBackups(
+                locations,
+                new BackupStoreConnector(keys, connections),
+                decryption.loadConfiguration(terminal, session))) {
+            Predicate<LoggedChange> isNeeded =
+                    change -> isSelected.test(change.keyAsText()) && change.isPartOfDeletion();
+            history.findOldValues(isNeeded, backups);
+            history.keep(isNeeded);
+            sources.reportKeptValues();
+            history.warnings().forEach(warning -> terminal.printNote("warning: " + warning));
+            try (var client = api.connect(terminal, Optional.of(session))) {
+                var plan = new UndeletePlanner(backups, client, selection, buildOptions())
+                        .planFromHistory(history.changes(), Instant.now());
+                return api.confirmAndExecute(terminal, plan, client).number();
+            }
+        }
+    }
+
+    private UndeleteOptions buildOptions() {
+        return new UndeleteOptions(
+                all,
+                overwrite,
+                Optional.ofNullable(targetNamespace),
+                skipUnreadable,
+                api.dropUnknownFields,
+                allowOtherCluster);
     }
 
     private ObjectSelection parseSelection() throws UndeleteException {

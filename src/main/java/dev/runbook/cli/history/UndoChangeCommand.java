@@ -10,17 +10,21 @@ import dev.runbook.cli.snapshot.DecryptionOptions;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
-import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
-import dev.runbook.etcd.cluster.wal.ClusterLogs;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.core.encryption.EncryptionConfiguration;
+import dev.runbook.etcd.core.history.ChangeHistory;
+import dev.runbook.etcd.core.history.LoggedChange;
+import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.UnreachablePointException;
-import dev.runbook.etcd.objects.history.LoadedHistory;
+import dev.runbook.etcd.objects.history.ChangeSummarizer;
 import dev.runbook.etcd.objects.undelete.UndeleteOptions;
 import dev.runbook.etcd.objects.undelete.UndoPlanner;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,6 +93,17 @@ public final class UndoChangeCommand implements Callable<Integer> {
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    private final HistorySession.Directories directories;
+
+    public UndoChangeCommand() {
+        this(HistorySession.Directories.ofUser());
+    }
+
+    /** Creates a command that stores nothing in the directories of the user. */
+    public UndoChangeCommand(HistorySession.Directories directories) {
+        this.directories = directories;
+    }
+
     @Override
     public Integer call()
             throws IOException, InvalidSnapshotException, UsageException, InterruptedException,
@@ -103,22 +118,54 @@ public final class UndoChangeCommand implements Callable<Integer> {
         var terminal = Terminal.forCurrentProcess(output);
         try (var session = ClusterSession.openControlPlane(terminal, inventory.requireInventories(), connections)
                         .orElseThrow(() -> new UsageException("the inventory is invalid"));
-                var directory = TemporaryDirectory.create(Terminal::printWarningAtExit);
-                var client = api.connect(terminal, Optional.of(session))) {
-            var backups = new BackupDownloadCache(
-                    terminal::printNote, new BackupStoreConnector(keys, connections), directory, true);
-            var history = LoadedHistory.read(
-                            new ClusterLogs(session.fleet(), session.facts()), from, backups, terminal::printNote)
-                    .changes();
-            if (first <= history.firstRevision() || last > history.lastRevision()) {
-                throw new UsageException(
-                        "the range " + range + " is not within the history, which covers " + history.describe());
+                var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
+            var sources = new HistorySession(terminal, session, directories, directory, from != null);
+            var encryption = decryption.loadConfiguration(terminal, session);
+            var history = readRange(terminal, sources, first, last, encryption);
+            try (var client = api.connect(terminal, Optional.of(session))) {
+                var options =
+                        new UndeleteOptions(all, overwrite, Optional.empty(), false, api.dropUnknownFields, false);
+                var planner = new UndoPlanner(history, encryption, client, options, deleteCreated);
+                return api.confirmAndExecute(terminal, planner.plan(first, last, only), client)
+                        .number();
             }
-            var options = new UndeleteOptions(all, overwrite, Optional.empty(), false, api.dropUnknownFields, false);
-            var planner = new UndoPlanner(
-                    history, decryption.loadConfiguration(terminal, session), client, options, deleteCreated);
-            return api.confirmAndExecute(terminal, planner.plan(first, last, only), client)
-                    .number();
         }
+    }
+
+    /** Reads the changes in a range with their old values, and keeps both for a later attempt. */
+    private ChangeHistory readRange(
+            Terminal terminal,
+            HistorySession sources,
+            long first,
+            long last,
+            Optional<EncryptionConfiguration> encryption)
+            throws IOException, InvalidSnapshotException, UsageException, UnreachablePointException {
+        var history = sources.history();
+        var stores = new BackupStoreConnector(keys, connections);
+        Predicate<ChangeHistory> coversRange =
+                changes -> changes.firstRevision() < first && last <= changes.lastRevision();
+        if (from != null) {
+            sources.continueBackup(from, stores, coversRange);
+        }
+        history.reachBack(new RecoveryTarget.Revision(first), new RecoveryTarget.Revision(last));
+        if (!coversRange.test(history.changes())) {
+            throw new UsageException(
+                    "the range " + range + " is not within the history, which covers " + sources.describeReach());
+        }
+        if (history.isReplaced() && deleteCreated) {
+            throw new UsageException(
+                    "the range " + range
+                            + " is from before a restore, so the history does not show what the created objects contain now; omit --delete-created");
+        }
+        Predicate<LoggedChange> isInRange = change -> first <= change.revision() && change.revision() <= last;
+        try (var backups = sources.openBackups(Stream.ofNullable(from).toList(), stores, encryption)) {
+            history.findOldValues(
+                    history.selectAround(first, last).or(isInRange).and(ChangeSummarizer.matchObject(only)), backups);
+        }
+        history.keep(isInRange);
+        sources.reportKeptValues();
+        Stream.concat(history.warnings().stream(), history.changes().describeOutdatedValues(first, last).stream())
+                .forEach(warning -> terminal.printNote("warning: " + HistoryPrinter.escape(warning)));
+        return history.changes();
     }
 }

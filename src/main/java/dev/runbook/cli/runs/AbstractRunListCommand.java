@@ -67,6 +67,7 @@ abstract sealed class AbstractRunListCommand implements Callable<Integer>
         new DecryptedFileCleaner(store, Clock.systemUTC())
                 .describeRetainedFiles()
                 .forEach(terminal::printNote);
+        new KeptValueCleanup(terminal).printDirectories();
         return ExitCode.DONE.number();
     }
 

@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
             "Lists the artifacts and their sizes, and asks for confirmation. The journals on this machine are not"
                     + " removed.",
             "A run that holds the only copy of replaced data, such as a restore, is cleaned up only if its ID is given."
-                    + " The run can then no longer be reverted."
+                    + " The run can then no longer be reverted.",
+            "The same holds for the old values that `runbook history` has kept. Their ID starts with history-."
         })
 final class CleanRunsCommand implements Callable<Integer> {
     @Parameters(
@@ -71,8 +72,17 @@ final class CleanRunsCommand implements Callable<Integer> {
             throw new UsageException("--keep " + skipped + " is invalid; the value must not be negative");
         }
         var named = new ArrayList<String>();
+        var keptValues = new KeptValueCleanup(terminal);
+        if (runs.isEmpty()) {
+            keptValues.printDirectories();
+        }
         for (var run : runs) {
-            if (new DecryptedFileCleaner(store, clock).removeSavedPlanFiles(run)) {
+            var kept = keptValues.findDirectory(run);
+            if (kept.isPresent()) {
+                if (!keptValues.remove(kept.get(), options.assumeYes())) {
+                    return ExitCode.BAD_INPUT.number();
+                }
+            } else if (new DecryptedFileCleaner(store, clock).removeSavedPlanFiles(run)) {
                 terminal.println("Removed the decrypted files for the saved plan of run " + run
                         + ". Create a new plan before applying.");
             } else {

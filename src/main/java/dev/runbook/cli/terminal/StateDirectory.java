@@ -32,6 +32,16 @@ public final class StateDirectory {
         return resolve("RUNBOOK_CACHE", "XDG_CACHE_HOME", ".cache").resolve("index");
     }
 
+    /** Returns the directory in which databases and write-ahead logs are cached. */
+    public static Path resolveHistoryCache() {
+        return resolveIndexCache().resolveSibling("history").toAbsolutePath();
+    }
+
+    /** Returns the directory in which the old values of changed objects are kept. */
+    public static Path resolveKeptValues() {
+        return resolveStateDirectory().resolve("old-values").toAbsolutePath();
+    }
+
     private static Path resolve(String variable, String xdgVariable, String directoryInHome) {
         var home = Path.of(System.getProperty("user.home"));
         return OptionValues.readVariable(variable)

@@ -69,9 +69,20 @@ class PointInTimeStackedTest {
                         .strip())
                 .isEqualTo("old");
         // The second pattern is the start of a PEM file in the Base64 encoding of a kubeconfig.
-        assertThat(shell.run("grep -rl -e 'PRIVATE KEY' -e LS0tLS1CRUdJTi . || [ $? = 1 ]")
+        // etcd's own data has such text too, for example the CA in the ConfigMap cluster-info.
+        assertThat(shell.run(
+                                "grep -rl -e 'PRIVATE KEY' -e LS0tLS1CRUdJTi --exclude-dir history --exclude-dir old-values . || [ $? = 1 ]")
                         .stdout())
                 .isEmpty();
+        for (var node : fleet.nodes()) {
+            var key = node.exec("sed -n 's/ *client-key-data: //p' /etc/kubernetes/admin.conf")
+                    .requireSuccess("read the key")
+                    .strip();
+            shell.export("key", key);
+            assertThat(shell.run("grep -rlF -e \"$key\" -e \"$(echo $key | base64 -d | sed -n 3p)\" . || [ $? = 1 ]")
+                            .stdout())
+                    .isEmpty();
+        }
         fleet.runKubectl("delete", "configmap", "tunnel").requireSuccess("delete the object");
     }
 

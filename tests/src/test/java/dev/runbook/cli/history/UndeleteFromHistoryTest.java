@@ -16,6 +16,7 @@ import dev.runbook.etcd.objects.history.ChangeGroup;
 import dev.runbook.etcd.objects.history.ChangeSummarizer;
 import dev.runbook.etcd.objects.history.ObjectChange;
 import dev.runbook.etcd.objects.history.ObjectPathArgument;
+import dev.runbook.etcd.objects.lookup.CompletedHistory;
 import dev.runbook.etcd.objects.search.SnapshotHistory;
 import dev.runbook.etcd.objects.search.SnapshotIndexCache;
 import dev.runbook.etcd.objects.search.TimestampedSnapshot;
@@ -610,13 +611,14 @@ class UndeleteFromHistoryTest {
                         new SnapshotIndexCache(directory.resolve("cache"), AgeDecryptionKeys.NONE),
                         Optional.of(EncryptionConfiguration.parse(ENCRYPTION)),
                         _ -> {})) {
+            var changes = new CompletedHistory(new InferredHistory(readLogAfter(purged), Optional.of(current.read())));
+            changes.addValuesFrom(history, _ -> true, _ -> {});
             return new UndeletePlanner(
                             history,
                             client,
                             selection,
                             new UndeleteOptions(false, overwrite, Optional.empty(), false, false, false))
-                    .planFromHistory(
-                            new InferredHistory(readLogAfter(purged), Optional.of(current.read())), Instant.now());
+                    .planFromHistory(changes, Instant.now());
         }
     }
 

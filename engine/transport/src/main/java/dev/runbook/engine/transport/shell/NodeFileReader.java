@@ -36,6 +36,7 @@ public final class NodeFileReader extends BulkInputStream {
 
     private final RemoteShellNode node;
     private final String path;
+    private final long start;
     private RemoteStream stream;
     private long position;
     private Duration waited = Duration.ZERO;
@@ -48,17 +49,25 @@ public final class NodeFileReader extends BulkInputStream {
         }
     }
 
-    private NodeFileReader(RemoteShellNode node, String path)
+    private NodeFileReader(RemoteShellNode node, String path, long start)
             throws IOException, NodeUnreachableException, ShellDisconnectedException {
         this.node = node;
         this.path = path;
-        this.stream = startStream(node.openBulkShell(), node.stallLimit(), path, List.of("rb_stream_file", path));
+        this.start = start;
+        this.stream = startStream(
+                node.openBulkShell(), node.stallLimit(), path, List.of("rb_stream_file", path, Long.toString(start)));
     }
 
     /** Opens a file on the host. Throws {@link AccessDeniedException} if the file is not readable. */
     public static InputStream open(RemoteShellNode node, String path)
             throws IOException, NodeUnreachableException, ShellDisconnectedException {
-        return new NodeFileReader(node, ScriptArguments.normalizePath(path));
+        return openAt(node, path, 0);
+    }
+
+    /** Like {@link #open}, but starts at an offset in bytes, which must be within the file. */
+    public static InputStream openAt(RemoteShellNode node, String path, long offset)
+            throws IOException, NodeUnreachableException, ShellDisconnectedException {
+        return new NodeFileReader(node, ScriptArguments.normalizePath(path), offset);
     }
 
     /** Streams a file through a shell that has no other use afterwards. The caller closes the shell. */
@@ -108,7 +117,7 @@ public final class NodeFileReader extends BulkInputStream {
                     node.openBulkShell(),
                     node.stallLimit(),
                     path,
-                    List.of("rb_stream_with_gzip", path, Long.toString(position)));
+                    List.of("rb_stream_with_gzip", path, Long.toString(start + position)));
         } catch (NodeUnreachableException | ShellDisconnectedException e) {
             throw new IOException("failed to read " + path + ": " + e.getMessage(), e);
         }

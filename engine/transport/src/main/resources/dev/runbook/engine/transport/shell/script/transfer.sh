@@ -161,8 +161,10 @@ rb_measure_file() { # path
 # Streams a file of any size, compressed with zstd if possible. Otherwise, the file is sent uncompressed, and the
 # controller learns whether gzip is available. Compression runs at low priority, so that other workloads on this host
 # take precedence.
-rb_stream_file() { # path
+rb_stream_file() { # path [offset]
     rb_open_source "$1"
+    # dd moves the position of the open file, which the next command shares.
+    [ "${2:-0}" = 0 ] || dd bs=1 skip="$2" count=0 <&8 2>/dev/null
     if rb_has_command zstd; then
         rb_print_mark stream zstd
         nice -n 19 zstd -1 -c <&8 >&4

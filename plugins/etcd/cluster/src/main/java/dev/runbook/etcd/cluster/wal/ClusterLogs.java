@@ -4,27 +4,18 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.etcd.cluster.archive.ClusterArchive;
-import dev.runbook.etcd.cluster.client.MemberDialer;
-import dev.runbook.etcd.cluster.client.MemberUnreachableException;
-import dev.runbook.etcd.cluster.client.TunnelledMemberConnector;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.cluster.facts.MemberFacts;
 import dev.runbook.etcd.cluster.facts.gather.DataCopyFinder;
 import dev.runbook.etcd.cluster.snapshot.BackupResolver;
-import dev.runbook.etcd.core.bbolt.BboltFile;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.core.history.InferredHistory;
 import dev.runbook.etcd.core.history.MemberLog;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.history.ReplayWindowFinder;
 import dev.runbook.etcd.core.history.UnreachablePointException;
-import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.core.snapshot.SnapshotFile.SnapshotContents;
-import dev.runbook.etcd.core.wal.WriteAheadLog;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -133,64 +124,13 @@ public final class ClusterLogs {
     }
 
     /** Reconstructs the history of the running cluster from its database and the longest log. */
-    public InferredHistory readHistory() throws UnreachablePointException, InvalidSnapshotException {
-        var source = cluster.hosts().values().stream()
-                .filter(host -> host.memberStatus().isPresent() && !fleet.isSimulated())
-                .max(Comparator.comparingLong((HostFacts host) ->
-                                host.memberStatus().orElseThrow().revision())
-                        .thenComparing(HostFacts::isLeader));
-        var database = source.flatMap(this::downloadDatabase);
-        long applied = database.map(found -> found.summary().progress().consistentIndex())
-                .orElse(Long.MAX_VALUE);
-        var spans = new ArrayList<WriteAheadLog.Span>();
+    public LiveHistory readHistory(HistoryCache cache)
+            throws UnreachablePointException, InvalidSnapshotException, IOException {
         var oldestFirst = logs.entrySet().stream()
                 .filter(log -> log.getKey().copy().isEmpty())
-                .filter(log -> source.flatMap(HostFacts::memberStatus)
-                        .map(status -> log.getValue().isOfCluster(status.clusterId()))
-                        .orElse(true))
                 .sorted(Comparator.comparing(log -> log.getValue().since()))
                 .map(Map.Entry::getKey)
                 .toList();
-        for (var candidate : oldestFirst) {
-            try {
-                var log = candidate.reader().readFrom(0);
-                log.damage().ifPresent(damage -> failures.add("the log in " + candidate.name() + " has " + damage));
-                spans.add(log.lastSpan());
-                if (!log.hasGap() && log.lastSpan().lastIndex() >= applied) {
-                    break;
-                }
-            } catch (IOException e) {
-                failures.add("the log in " + candidate.name() + " cannot be read: " + e.getMessage());
-            }
-        }
-        var longest = spans.stream()
-                .max(Comparator.comparingLong((WriteAheadLog.Span span) -> Math.min(applied, span.lastIndex()))
-                        .thenComparingLong(span -> -span.firstIndex()))
-                .orElseThrow(() -> new UnreachablePointException(
-                        UnreachablePointException.Reason.NO_MATCHING_LOG,
-                        "no write-ahead log can be read"
-                                + (failures.isEmpty() ? "" : ": " + String.join("; ", failures)),
-                        "check that the inventory lists the etcd members, and logs in as root or sets"
-                                + " `ansible_become: true`"));
-        return new InferredHistory(longest, database);
-    }
-
-    private Optional<SnapshotContents> downloadDatabase(HostFacts host) {
-        var member = host.member().orElseThrow();
-        try (var file = new UnlinkedFile()) {
-            fleet.node(host.host())
-                    .service(TunnelledMemberConnector.class)
-                    .streamSnapshot(
-                            member.access(),
-                            Optional.of(member.databasePath()),
-                            file.output(),
-                            MemberDialer.computeSnapshotTimeout(member.data().databaseBytes()),
-                            (_, _) -> {});
-            return Optional.of(SnapshotFile.of(BboltFile.of(Path.of(member.databasePath()), Arena.ofAuto(), file.map()))
-                    .readWithoutChecksum());
-        } catch (IOException | NodeUnreachableException | MemberUnreachableException | InvalidSnapshotException e) {
-            failures.add("the database on " + host.host() + " cannot be read: " + e.getMessage());
-            return Optional.empty();
-        }
+        return new LiveHistoryReader(fleet, cluster, oldestFirst, cache, failures).read();
     }
 }

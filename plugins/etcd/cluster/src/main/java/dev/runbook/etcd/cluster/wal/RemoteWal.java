@@ -5,9 +5,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
 import dev.runbook.engine.transport.Node;
-import dev.runbook.engine.transport.shell.NodeFileReader;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
-import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
 import dev.runbook.etcd.cluster.facts.gather.MemberDataFactCollector;
 import dev.runbook.etcd.core.bbolt.CorruptPageException;
 import dev.runbook.etcd.core.history.LogClock;
@@ -16,12 +14,14 @@ import dev.runbook.etcd.core.wal.ReplayLogWriter;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Reads a WAL directory on a host, also while the member is writing to it. Not thread-safe. */
 public final class RemoteWal implements MemberLog.Reader {
@@ -31,15 +31,20 @@ public final class RemoteWal implements MemberLog.Reader {
     /** A segment that grows during the download can look damaged, so the last segment is read again. */
     private static final int ATTEMPTS = 3;
 
-    /** More bytes than a request can hold, so that a chunk of zeros must be preallocated space. */
-    private static final int CHUNK_BYTES = 4 << 20;
-
     private final Node node;
     private final CachingHostQueryClient host;
     private final String directory;
     private final Map<String, WriteAheadLog.Segment> downloaded = new HashMap<>();
 
+    private final Function<String, Optional<Path>> copies;
+
     public RemoteWal(Node node, String directory) {
+        this(node, directory, _ -> Optional.empty());
+    }
+
+    /** Creates a reader that downloads only what the local copy of a segment lacks. {@code copies} locates a copy by the segment's name. */
+    RemoteWal(Node node, String directory, Function<String, Optional<Path>> copies) {
+        this.copies = copies;
         this.node = node;
         this.host = new CachingHostQueryClient(node);
         this.directory = directory;
@@ -74,16 +79,25 @@ public final class RemoteWal implements MemberLog.Reader {
 
     @Override
     public WriteAheadLog readFrom(long index) throws IOException {
+        // The segment before the one with the index helps to check that the log leads up to the snapshot.
+        return readFrom(index, 1);
+    }
+
+    /** Reads from the segment with an index, and includes the given number of earlier segments. */
+    WriteAheadLog readFrom(long index, int earlierSegments) throws IOException {
         try {
             var names = listSegments();
-            // The segment before the one with the index helps to check that the log leads up to the snapshot.
             long older = names.stream()
                     .filter(name -> MemberDataFactCollector.parseIndex(MemberDataFactCollector.SEGMENT, name) <= index)
                     .count();
-            var needed = names.subList((int) Math.max(0, older - 2), names.size());
+            var needed = names.subList((int) Math.max(0, older - 1 - earlierSegments), names.size());
             var log = read(needed);
             for (int attempt = 1; attempt < ATTEMPTS && log.hasDamagedEnd(); attempt++) {
                 downloaded.remove(names.getLast());
+                var copy = copies.apply(names.getLast());
+                if (copy.isPresent()) {
+                    Files.deleteIfExists(copy.get());
+                }
                 log = read(needed);
             }
             return log;
@@ -106,25 +120,9 @@ public final class RemoteWal implements MemberLog.Reader {
         if (!(node instanceof RemoteShellNode real)) {
             throw new IOException("a simulated host has no history");
         }
-        long size = readSize(name);
-        var chunk = new byte[CHUNK_BYTES];
-        var zeros = new byte[CHUNK_BYTES];
-        try (var source = NodeFileReader.open(real, directory + "/" + name);
-                var file = new UnlinkedFile()) {
-            int count;
-            do {
-                count = source.readNBytes(chunk, 0, CHUNK_BYTES);
-                file.output().write(chunk, 0, count);
-            } while (count == CHUNK_BYTES && !Arrays.equals(chunk, zeros));
-            var bytes = file.map();
-            // A lost connection would otherwise look like the end of the log.
-            if (count < CHUNK_BYTES && bytes.byteSize() < size) {
-                throw new IOException("the download of " + name + " ended early");
-            }
-            return new WriteAheadLog.Segment(name, bytes);
-        } catch (ShellDisconnectedException e) {
-            throw new IOException("the download of " + name + " failed: " + e.getMessage(), e);
-        }
+        var download = new SegmentDownload(real, directory + "/" + name, readSize(name));
+        var copy = copies.apply(name);
+        return new WriteAheadLog.Segment(name, copy.isPresent() ? download.update(copy.get()) : download.read());
     }
 
     private long readSize(String name) throws IOException, NodeUnreachableException {

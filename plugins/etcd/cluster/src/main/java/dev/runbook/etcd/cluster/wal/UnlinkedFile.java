@@ -22,6 +22,10 @@ final class UnlinkedFile implements AutoCloseable {
         }
     }
 
+    FileChannel channel() {
+        return channel;
+    }
+
     OutputStream output() {
         return Channels.newOutputStream(channel);
     }

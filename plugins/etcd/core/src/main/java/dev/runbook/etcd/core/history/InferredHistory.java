@@ -175,18 +175,9 @@ public final class InferredHistory implements ChangeHistory {
 
     @Override
     public void forEachChange(Consumer<LoggedChange> visitor) throws InvalidSnapshotException {
-        visit(compactRevision(), visitor);
-    }
-
-    /** Visits the changes, and also the older values that survived the last compaction. These may repeat a change. */
-    public void forEachChangeAndValue(Consumer<LoggedChange> visitor) throws InvalidSnapshotException {
-        visit(0, visitor);
-    }
-
-    private void visit(long storedAfter, Consumer<LoggedChange> visitor) throws InvalidSnapshotException {
         visitLog(visitor);
         if (database.isPresent()) {
-            visitDatabase(database.get(), storedAfter, visitor);
+            visitDatabase(database.get(), visitor);
         }
     }
 
@@ -217,21 +208,23 @@ public final class InferredHistory implements ChangeHistory {
         }
     }
 
-    private void visitDatabase(KeyspaceView keys, long storedAfter, Consumer<LoggedChange> visitor)
-            throws InvalidSnapshotException {
+    private void visitDatabase(KeyspaceView keys, Consumer<LoggedChange> visitor) throws InvalidSnapshotException {
+        record Version(long revision, Optional<MemorySegment> value) {}
+        var unknown = new Version(0, Optional.empty());
+        var absent = new Version(0, Optional.of(MemorySegment.NULL));
+        long compacted = compactRevision();
         // To save memory, only the keys that are changed again have their values tracked.
-        var values = new HashMap<String, Optional<MemorySegment>>();
-        keys.forEachChange(compactRevision(), (_, key) -> {
+        var versions = new HashMap<String, Version>();
+        keys.forEachChange(compacted, (_, key) -> {
             if (key.version() != 1) {
-                values.put(WalRequest.toKey(key.name()), Optional.empty());
+                versions.put(WalRequest.toKey(key.name()), unknown);
             }
         });
         keys.forEachChange(0, (revision, key) -> {
             var name = WalRequest.toKey(key.name());
-            var previous =
-                    key.version() == 1 ? Optional.of(MemorySegment.NULL) : values.getOrDefault(name, Optional.empty());
-            values.replace(name, Optional.of(key.value()));
-            if (revision.main() > storedAfter) {
+            var previous = key.version() == 1 ? absent : versions.getOrDefault(name, unknown);
+            versions.replace(name, new Version(revision.main(), Optional.of(key.value())));
+            if (revision.main() > compacted) {
                 visitor.accept(new LoggedChange(
                         findIndex(revision.main()),
                         revision.main(),
@@ -239,8 +232,8 @@ public final class InferredHistory implements ChangeHistory {
                         revision.tombstone() ? LoggedChange.Kind.DELETION : LoggedChange.Kind.WRITE,
                         name,
                         key.value(),
-                        0,
-                        previous));
+                        previous.revision(),
+                        previous.value()));
             }
         });
     }

@@ -7,6 +7,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ public final class LogClock {
         for (long index = entries.firstIndex(); index <= lastIndex; index++) {
             for (var put : entries.getRequest(index).listPuts()) {
                 var lease = CONTROL_PLANE_LEASE.matcher(put.key());
-                if (!lease.find()) {
+                if (!put.key().contains("/leases/kube-system/") || !lease.find()) {
                     continue;
                 }
                 prefixes.add(put.key().substring(0, lease.start() + 1));
@@ -56,6 +57,28 @@ public final class LogClock {
                 }
             }
         }
+    }
+
+    LogClock(Map<Long, Instant> times, Set<String> prefixes) {
+        this.times.putAll(times);
+        this.prefixes.addAll(prefixes);
+    }
+
+    /** Combines the clocks of two periods of one cluster. */
+    LogClock join(LogClock other) {
+        var joined = new LogClock(times, prefixes);
+        joined.times.putAll(other.times);
+        joined.prefixes.addAll(other.prefixes);
+        return joined;
+    }
+
+    NavigableMap<Long, Instant> times() {
+        return Collections.unmodifiableNavigableMap(times);
+    }
+
+    /** Returns the {@code --etcd-prefix} of each control plane that renews its Leases in this log, with a final slash. */
+    public Set<String> prefixes() {
+        return Collections.unmodifiableSet(prefixes);
     }
 
     /** Returns whether a key has the {@code --etcd-prefix} of a control plane that renews its Leases in this log. */
@@ -89,6 +112,18 @@ public final class LogClock {
 
     public Optional<Instant> last() {
         return toTime(times.lastEntry());
+    }
+
+    /** Returns the index from which all renewals are later than a time, or {@link Long#MAX_VALUE} if the last one is not. */
+    public long findIndexAfter(Instant time) {
+        long index = Long.MAX_VALUE;
+        for (var renewal : times.descendingMap().entrySet()) {
+            if (!renewal.getValue().isAfter(time)) {
+                break;
+            }
+            index = renewal.getKey();
+        }
+        return index;
     }
 
     public Interval estimate(long index) {

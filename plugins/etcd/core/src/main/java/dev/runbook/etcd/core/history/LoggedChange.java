@@ -42,6 +42,15 @@ public record LoggedChange(
         LOG_WITH_ESTIMATED_REVISION
     }
 
+    public LoggedChange withPreviousValue(MemorySegment previous) {
+        return new LoggedChange(index, revision, source, kind, key, value, previousRevision, Optional.of(previous));
+    }
+
+    /** Returns whether the change removes keys, or writes an object that is marked for deletion and not encrypted. */
+    public boolean isPartOfDeletion() {
+        return kind != Kind.WRITE || ObjectState.of(value).terminating();
+    }
+
     /** Returns the key as text, replacing bytes that are not valid UTF-8. */
     public String keyAsText() {
         return new String(key.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
@@ -56,7 +65,13 @@ public record LoggedChange(
      * does not show that, because other applications also have keys such as {@code /shop/events/2026/1}.
      */
     public boolean isRoutine(LogClock clock) {
-        return key.equals("compact_rev_key") || (clock.isKubernetesKey(key) && isRoutineObject(key));
+        return kind != Kind.RANGE_DELETION
+                && (key.equals("compact_rev_key") || (clock.isKubernetesKey(key) && isRoutineObject(key)));
+    }
+
+    /** Returns false for a change that nobody would undo: a routine change, or an evident status update. */
+    public boolean isNotable(LogClock clock) {
+        return !isRoutine(clock) && !StatusUpdates.isStatusUpdate(this);
     }
 
     /** Returns whether the etcd key of a Kubernetes object belongs to a Lease or an Event. */

@@ -67,6 +67,13 @@ public final class ReplayWindow implements ChangeHistory {
         }
     }
 
+    /** Replays entries that are known to continue the snapshot, and to be committed up to {@code endIndex}. */
+    public static ReplayWindow ofCommittedEntries(
+            SnapshotContents snapshot, MemberLog source, WriteAheadLog.Span entries, long endIndex)
+            throws InvalidSnapshotException {
+        return new ReplayWindow(snapshot, source, entries, endIndex, End.UNCONFIRMED, List.of());
+    }
+
     void compareEndWithLeader(long leaderRevision) {
         end = lastRevision() >= leaderRevision ? End.COMPLETE : End.INCOMPLETE;
     }

@@ -161,4 +161,10 @@ public record RegistryKey(String resource, String namespace, String name) {
     public RegistryKey toDefinitionKey() {
         return new RegistryKey(DEFINITIONS, "", plural() + "." + resource.split("/", -1)[0]);
     }
+
+    /** Returns whether Kubernetes creates this object in every namespace, so that the loss of its value does not matter. */
+    public boolean isCreatedWithNamespace() {
+        return (resource.equals("configmaps") && name.equals("kube-root-ca.crt"))
+                || (resource.equals("serviceaccounts") && name.equals("default"));
+    }
 }

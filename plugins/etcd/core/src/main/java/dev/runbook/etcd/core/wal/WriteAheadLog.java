@@ -85,7 +85,8 @@ public final class WriteAheadLog {
         }
         // A cluster that was erased repeats its IDs, terms and indexes, but each request has a unique ID.
         for (long index = Math.max(firstShared, seam - COMPARED_ENTRIES + 1); index <= seam; index++) {
-            if (head.getTerm(index) != tail.getTerm(index) || head.getPayload(index).mismatch(tail.getPayload(index)) >= 0) {
+            if (head.getTerm(index) != tail.getTerm(index)
+                    || head.getPayload(index).mismatch(tail.getPayload(index)) >= 0) {
                 return Optional.empty();
             }
         }
@@ -157,6 +158,10 @@ public final class WriteAheadLog {
     private void startSpan(long firstIndex) {
         lastSpan().truncateAfter(committedIndex);
         spans.add(new Span(firstIndex));
+    }
+
+    public List<Segment> segments() {
+        return segments;
     }
 
     public long memberId() {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Groups a stream of changes into the events that a user would look for. etcd does not record who made a request, so
@@ -112,13 +113,24 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
         var detail = object.isEmpty() ? Detail.OVERVIEW : Detail.OBJECTS;
         var summary = new ChangeSummarizer(
                 history.clock(), all ? Detail.ALL : detail, encryption, firstRevision, lastRevision);
-        var reference = ObjectPathArgument.parseObjectOrNamespace(object);
-        history.forEachChange(change -> {
-            if (change.keyAsText().startsWith(object) || reference.includesEtcdKey(change.keyAsText())) {
+        var filter = matchObject(object);
+        Consumer<LoggedChange> visitor = change -> {
+            if (filter.test(change)) {
                 summary.accept(change);
             }
-        });
+        };
+        if (all) {
+            history.forEachChange(visitor);
+        } else {
+            history.forEachNotableChange(visitor);
+        }
         return summary;
+    }
+
+    /** Selects the changes of a namespace, an object or a prefix of keys. An empty string selects all changes. */
+    public static Predicate<LoggedChange> matchObject(String object) {
+        var reference = ObjectPathArgument.parseObjectOrNamespace(object);
+        return change -> change.keyAsText().startsWith(object) || reference.includesEtcdKey(change.keyAsText());
     }
 
     @Override

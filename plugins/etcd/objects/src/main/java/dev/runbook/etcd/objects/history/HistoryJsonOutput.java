@@ -45,6 +45,10 @@ public sealed interface HistoryJsonOutput extends JsonOutputRecord.PluginJsonOut
             @Doc("The number of changes, including the deletions that they caused.")
             long count,
 
+            @Doc(
+                    "The number of changes that cannot be undone, because no source that was searched has their old values.")
+            long lostValues,
+
             @Doc("The first 20 etcd keys.") List<String> keys,
             String description,
 

@@ -186,7 +186,8 @@ public final class SnapshotHistory implements AutoCloseable {
         }
     }
 
-    private KeyspaceView openKeyspaceView(int position) throws IOException, InvalidSnapshotException {
+    /** Returns the keys of a snapshot, which are valid until another snapshot is read. */
+    public KeyspaceView openKeyspaceView(int position) throws IOException, InvalidSnapshotException {
         var snapshot = snapshot(position);
         if (openSnapshot == null || !openSnapshot.snapshot().equals(snapshot)) {
             closeSnapshot();

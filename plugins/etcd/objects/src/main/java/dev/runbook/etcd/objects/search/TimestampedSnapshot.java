@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
@@ -23,6 +24,10 @@ public record TimestampedSnapshot(
         String name, String location, Instant taken, String identity, List<String> recipients, SnapshotOpener opener) {
     public TimestampedSnapshot {
         recipients = List.copyOf(recipients);
+    }
+
+    public String describe() {
+        return name + " (taken at " + taken.truncatedTo(ChronoUnit.SECONDS) + ")";
     }
 
     /** Opens a snapshot, which the caller must close. */

@@ -4,17 +4,17 @@ import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.core.bbolt.MappedMemoryReader;
-import dev.runbook.etcd.core.history.InferredHistory;
 import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.ObjectState;
 import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.core.objects.StoredObject;
 import dev.runbook.etcd.core.objects.UnstructuredObject;
 import dev.runbook.etcd.core.store.MvccKeyValue;
+import dev.runbook.etcd.core.wal.WalRequest;
 import dev.runbook.etcd.objects.history.ObjectPathArgument;
+import dev.runbook.etcd.objects.lookup.CompletedHistory;
 import dev.runbook.etcd.objects.search.ObjectIndexEntry;
 import dev.runbook.etcd.objects.search.SnapshotHistory;
-import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,11 +23,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.TreeSet;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 
@@ -40,59 +39,87 @@ final class DeletedObjects implements ObjectSource {
     private static final Set<String> DELETION_FINALIZERS =
             Set.of("foregroundDeletion", "orphan", "customresourcecleanup.apiextensions.k8s.io");
 
-    /** Matches the objects that Kubernetes creates again by itself, so that the loss of their values does not matter. */
-    static final Pattern RECREATED =
-            Pattern.compile("configmaps/[^/]+/kube-root-ca\\.crt|serviceaccounts/[^/]+/default");
-
     private static final int MAX_NAMES = 10;
 
     /** The last change of a key, and the first change and the previous value of the key's last deletion. */
     private record KeyHistory(
             LoggedChange last, boolean exists, Optional<LoggedChange> deletion, Optional<LoggedChange> valueBefore) {}
 
-    private final InferredHistory changes;
+    private final CompletedHistory changes;
     private final SnapshotHistory backups;
     private final ObjectSelection selection;
     private final Instant now;
     private final Map<String, KeyHistory> keys = new TreeMap<>();
     private final Map<String, MemorySegment> values = new TreeMap<>();
     private final Map<RegistryKey, String> origins = new HashMap<>();
-    private final Map<String, LoggedChange> deletionsWithoutValue = new TreeMap<>();
+    private final Set<String> deletionsWithoutValue = new TreeSet<>();
     private final List<String> warnings = new ArrayList<>();
 
-    DeletedObjects(InferredHistory changes, SnapshotHistory backups, ObjectSelection selection, Instant now)
-            throws IOException, InvalidSnapshotException {
+    DeletedObjects(CompletedHistory changes, SnapshotHistory backups, ObjectSelection selection, Instant now)
+            throws InvalidSnapshotException {
         this.changes = changes;
         this.backups = backups;
         this.selection = selection;
         this.now = now;
-        changes.forEachChangeAndValue(this::track);
+        changes.forEachNotableChange(this::track);
+        if (changes.keyspace().isPresent()) {
+            var database = changes.keyspace().get();
+            database.forEachKeyInFileOrder(key -> trackStoredValue(key, database.revision()));
+        }
         chooseValues();
-        for (int position = 0; position < backups.size() && !listUnrecoverable().isEmpty(); position++) {
-            addValuesFromBackup(new InBackup(backups, position));
+    }
+
+    /** Adds a key of the database, which is right where the log is doubtful, unless the key was changed afterwards. */
+    private void trackStoredValue(MvccKeyValue stored, long databaseRevision) {
+        var write = new LoggedChange(
+                0,
+                stored.modRevision(),
+                LoggedChange.Source.DATABASE,
+                LoggedChange.Kind.WRITE,
+                WalRequest.toKey(stored.name()),
+                stored.value(),
+                0,
+                Optional.empty());
+        var key = write.keyAsText();
+        var known = keys.get(key);
+        if (write.isRoutine(changes.clock())) {
+            return;
+        }
+        if (known == null && isIntact(key, stored.value())) {
+            values.put(key, stored.value());
+        } else if (known == null || known.last().revision() <= databaseRevision) {
+            track(write);
         }
     }
 
     private void track(LoggedChange change) {
-        if (change.isRoutine(changes.clock()) || change.kind() == LoggedChange.Kind.RANGE_DELETION) {
+        if (change.kind() == LoggedChange.Kind.RANGE_DELETION || change.isRoutine(changes.clock())) {
             return;
         }
         var key = change.keyAsText();
         var old = keys.getOrDefault(key, new KeyHistory(change, false, Optional.empty(), Optional.empty()));
-        // An unfinished compaction leaves changes in the database that the log has already supplied.
-        if (change.revision() < old.last().revision() && old.last().source() == LoggedChange.Source.LOG) {
+        boolean exists = change.kind() == LoggedChange.Kind.WRITE && isIntact(key, change.value());
+        if (exists || (!old.exists() && old.deletion().isPresent())) {
+            keys.put(key, new KeyHistory(change, exists, old.deletion(), old.valueBefore()));
             return;
         }
-        boolean exists = change.kind() == LoggedChange.Kind.WRITE
-                && !ObjectState.of(MemorySegment.ofArray(decrypt(key, change.value())))
-                        .terminating();
-        if (!exists && old.exists()) {
-            keys.put(key, new KeyHistory(change, false, Optional.of(change), Optional.of(old.last())));
-        } else if (!exists && old.deletion().isEmpty()) {
-            keys.put(key, new KeyHistory(change, false, Optional.of(change), Optional.empty()));
-        } else {
-            keys.put(key, new KeyHistory(change, exists, old.deletion(), old.valueBefore()));
-        }
+        // The write of an old value may precede the history, so its position is unknown.
+        var before = change.previousValue()
+                .filter(value -> value.byteSize() > 0 && isIntact(key, value))
+                .map(value -> new LoggedChange(
+                        old.exists() ? old.last().index() : 0,
+                        change.previousRevision(),
+                        change.source(),
+                        LoggedChange.Kind.WRITE,
+                        change.key(),
+                        value,
+                        0,
+                        Optional.empty()));
+        keys.put(key, new KeyHistory(change, false, Optional.of(change), before));
+    }
+
+    private boolean isIntact(String key, MemorySegment value) {
+        return !ObjectState.of(MemorySegment.ofArray(decrypt(key, value))).terminating();
     }
 
     private void chooseValues() {
@@ -132,17 +159,19 @@ final class DeletedObjects implements ObjectSource {
         var deletion = history.deletion().orElseThrow();
         var value = history.valueBefore()
                 .map(LoggedChange::value)
-                .or(() -> removeDeletionMarks(decrypt(key, deletion.value())));
+                .or(() -> removeDeletionMarks(decrypt(key, deletion.value())))
+                .or(() -> deletion.previousValue().flatMap(last -> removeDeletionMarks(decrypt(key, last))));
         if (value.isEmpty()) {
-            deletionsWithoutValue.put(key, deletion);
+            deletionsWithoutValue.add(key);
             return;
         }
         var write = history.valueBefore().orElse(deletion);
         values.put(key, value.get());
-        origins.put(
-                deletion.object(),
-                "from " + (write.source() == LoggedChange.Source.DATABASE ? "etcd's history" : "the write-ahead log")
-                        + ", written " + describeAge(write) + ", deleted " + describeAge(deletion));
+        var source = write.source() == LoggedChange.Source.DATABASE ? "etcd's history" : "the write-ahead log";
+        var origin = changes.findAddedValue(deletion)
+                .map(CompletedHistory.OldValue::describe)
+                .orElseGet(() -> "from " + source + ", written " + describeAge(write));
+        origins.put(deletion.object(), origin + ", deleted " + describeAge(deletion));
     }
 
     /** Recovers an object from the write that began its deletion, which may be the only write of it in the log. */
@@ -157,42 +186,6 @@ final class DeletedObjects implements ObjectSource {
                     }
                     return MemorySegment.ofArray(JsonMapper.shared().writeValueAsBytes(object.fields()));
                 });
-    }
-
-    private void addValuesFromBackup(InBackup backup) throws IOException, InvalidSnapshotException {
-        var found = backup.loadIndex().stream()
-                .filter(entry -> deletionsWithoutValue.containsKey(entry.key()))
-                .toList();
-        if (!found.isEmpty() && !isOfThisCluster(backup)) {
-            warnings.add("ignoring " + backup.describe() + ", which is from another cluster");
-            return;
-        }
-        for (var entry : found) {
-            var value = MemorySegment.ofArray(backup.readValue(entry.key()));
-            if (!ObjectState.of(value).terminating()) {
-                long lastWrite = Objects.requireNonNull(deletionsWithoutValue.remove(entry.key()))
-                        .previousRevision();
-                values.put(entry.key(), value);
-                origins.put(
-                        entry.objectKey(),
-                        "from the backup " + backup.describe()
-                                + (lastWrite > entry.revision() ? ", which lacks the object's last change" : ""));
-            }
-        }
-    }
-
-    private boolean isOfThisCluster(InBackup backup) throws IOException, InvalidSnapshotException {
-        for (var key : values.keySet()) {
-            if (key.endsWith("/namespaces/kube-system") && readUid(this, key).equals(readUid(backup, key))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static Optional<String> readUid(ObjectSource source, String key)
-            throws IOException, InvalidSnapshotException {
-        return RelatedObjects.readObject(source, key).map(object -> new ApiObject(object.fields()).uid());
     }
 
     private String describeAge(LoggedChange change) {
@@ -222,12 +215,12 @@ final class DeletedObjects implements ObjectSource {
 
     /** Returns the selected objects whose deletion is in the log, but whose value is neither there nor in a backup. */
     List<String> listUnrecoverable() {
-        return deletionsWithoutValue.keySet().stream()
+        return deletionsWithoutValue.stream()
                 .filter(this::isSelected)
                 .map(RegistryKey::of)
                 .filter(key -> selection.isIncluded(key) && !selection.isExcluded(key))
+                .filter(key -> !key.isCreatedWithNamespace())
                 .map(RegistryKey::toString)
-                .filter(RECREATED.asMatchPredicate().negate())
                 .toList();
     }
 

@@ -5,7 +5,6 @@ import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.objects.search.ObjectIndexEntry;
 import dev.runbook.etcd.objects.search.SnapshotHistory;
 import java.io.IOException;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** A set of stored objects from which deleted objects are restored. */
@@ -41,8 +40,7 @@ interface ObjectSource {
 
         @Override
         public String describe() {
-            var backup = history.snapshot(position);
-            return backup.name() + " (taken at " + backup.taken().truncatedTo(ChronoUnit.SECONDS) + ")";
+            return history.snapshot(position).describe();
         }
     }
 }

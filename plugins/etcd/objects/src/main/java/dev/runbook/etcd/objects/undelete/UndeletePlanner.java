@@ -2,7 +2,7 @@ package dev.runbook.etcd.objects.undelete;
 
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.core.history.InferredHistory;
+import dev.runbook.etcd.objects.lookup.CompletedHistory;
 import dev.runbook.etcd.objects.search.SnapshotHistory;
 import java.io.IOException;
 import java.time.Instant;
@@ -66,10 +66,10 @@ public record UndeletePlanner(
     }
 
     /**
-     * Builds a plan from the last value that each object had before its deletion. The backups supply the values that are
-     * older than the history, or all values if the deletion itself is older.
+     * Builds a plan from the last value that each object had before its deletion. If the history has no such deletion,
+     * the objects come from a backup.
      */
-    public UndeletePlan planFromHistory(InferredHistory changes, Instant now)
+    public UndeletePlan planFromHistory(CompletedHistory changes, Instant now)
             throws IOException, InvalidSnapshotException, InterruptedException {
         var deleted = new DeletedObjects(changes, history, selection, now);
         if (!deleted.hasDeletionOfSelectedObject() && history.size() > 0) {

@@ -11,6 +11,7 @@ import dev.runbook.etcd.core.objects.RegistryKey;
 import dev.runbook.etcd.core.objects.RestoreStage;
 import dev.runbook.etcd.core.objects.StoredObject;
 import dev.runbook.etcd.core.objects.UnstructuredObject;
+import dev.runbook.etcd.core.snapshot.KeyspaceView;
 import dev.runbook.etcd.objects.history.ChangeGroup;
 import dev.runbook.etcd.objects.history.ChangeSummarizer;
 import dev.runbook.etcd.objects.history.FieldChanges;
@@ -233,7 +234,7 @@ public final class UndoPlanner {
     private StoredValues readCurrentValues(BiPredicate<String, MemorySegment> filter) throws InvalidSnapshotException {
         var values = new TreeMap<String, MemorySegment>();
         BiConsumer<String, MemorySegment> update = (key, value) -> {
-            if (value.byteSize() > 0 && !LoggedChange.isRoutineObject(key) && filter.test(key, value)) {
+            if (value.byteSize() > 0 && filter.test(key, value) && !LoggedChange.isRoutineObject(key)) {
                 values.put(key, value);
             } else {
                 values.remove(key);
@@ -242,11 +243,12 @@ public final class UndoPlanner {
         if (history.keyspace().isPresent()) {
             history.keyspace().get().forEachKeyInFileOrder(key -> update.accept(key.keyAsString(), key.value()));
         }
-        if (history.keyspace()
-                .filter(view -> view.revision() == history.lastRevision())
-                .isEmpty()) {
-            history.forEachChange(change -> update.accept(change.keyAsText(), change.value()));
-        }
+        long stored = history.keyspace().map(KeyspaceView::revision).orElse(-1L);
+        history.forEachNotableChange(change -> {
+            if (change.revision() > stored) {
+                update.accept(change.keyAsText(), change.value());
+            }
+        });
         return new StoredValues(values, encryption);
     }
 
@@ -435,7 +437,7 @@ public final class UndoPlanner {
                 .previousValue()
                 .filter(value -> value.byteSize() > 0)
                 .orElse(change.lastValue())));
-        if (!DeletedObjects.RECREATED.matcher(key.toString()).matches()) {
+        if (!key.isCreatedWithNamespace()) {
             unrecoverable.add(key.toString());
             if (encoding instanceof StoredObject.EncryptedValue) {
                 warnings.add(key + " is " + encoding.encoding() + "; pass --encryption-config FILE with that key");

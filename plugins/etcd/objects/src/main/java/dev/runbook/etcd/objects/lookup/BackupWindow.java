@@ -1,4 +1,4 @@
-package dev.runbook.etcd.objects.history;
+package dev.runbook.etcd.objects.lookup;
 
 import dev.runbook.etcd.backup.catalog.BackupDownloadCache;
 import dev.runbook.etcd.backup.catalog.BackupException;
@@ -7,45 +7,27 @@ import dev.runbook.etcd.cluster.snapshot.CachingSnapshotReader;
 import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import dev.runbook.etcd.cluster.wal.ClusterLogs;
 import dev.runbook.etcd.core.bbolt.InvalidSnapshotException;
-import dev.runbook.etcd.core.history.ChangeHistory;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.history.UnreachablePointException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that were read from the logs of a cluster.
+ * The changes that a restore can reach from a backup.
  *
  * @param snapshot the location of the snapshot that the changes continue
  */
-public record LoadedHistory(ChangeHistory changes, Optional<String> snapshot) {
-
+public record BackupWindow(ReplayWindow changes, String snapshot) {
     /**
-     * Reads the changes since a backup, or all changes in the log.
+     * Reads the changes since the oldest backup that a log continues.
      *
-     * @param from a store, a backup in a store or a snapshot file, or null to use no backup
+     * @param location a store, a backup in a store or a snapshot file
      * @param notes receives the warnings, and the reasons why backups were skipped
      */
-    public static LoadedHistory read(
-            ClusterLogs logs, @Nullable String from, BackupDownloadCache backups, Consumer<String> notes)
-            throws IOException, InvalidSnapshotException, UnreachablePointException {
-        if (from != null) {
-            return readFromBackup(logs, from, backups, notes);
-        }
-        var history = logs.readHistory();
-        logs.failures().forEach(failure -> notes.accept("warning: " + failure));
-        if (logs.hasCopies()) {
-            notes.accept("To see the changes before the last restore, pass --from with a backup from that time.");
-        }
-        return new LoadedHistory(history, Optional.empty());
-    }
-
-    private static LoadedHistory readFromBackup(
+    public static BackupWindow read(
             ClusterLogs logs, String location, BackupDownloadCache backups, Consumer<String> notes)
             throws IOException, InvalidSnapshotException, UnreachablePointException {
         var absolute = location.contains("://")
@@ -68,7 +50,7 @@ public record LoadedHistory(ChangeHistory changes, Optional<String> snapshot) {
                             .copy()
                             .ifPresent(_ -> notes.accept("These changes are from "
                                     + window.source().name() + ", which no member uses any longer."));
-                    return new LoadedHistory(window, Optional.of(backups.describeOrigin(candidate)));
+                    return new BackupWindow(window, backups.describeOrigin(candidate));
                 }
             } catch (UnreachablePointException e) {
                 if (isLast) {
