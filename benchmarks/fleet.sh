@@ -4,7 +4,7 @@
 top=$(cd "$(dirname "$0")/.." && pwd)
 runbook=${RUNBOOK:-$top/runbook}
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/runbook-benchmark.XXXXXX")
-export RUNBOOK_STATE="$work/state" TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1
+export PYTHONDONTWRITEBYTECODE=1 RUNBOOK_STATE="$work/state" TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1
 writer='' running='' servers=''
 trap 'kill -9 $writer $servers 2>/dev/null || :; kill $running 2>/dev/null || :; wait; rm -r "$work"' EXIT
 trap 'exit 130' INT TERM
