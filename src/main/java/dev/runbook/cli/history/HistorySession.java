@@ -58,7 +58,7 @@ public final class HistorySession {
         this.scratch = scratch;
         var cache = openCache(terminal, directories.cache(), scratch);
         logs = new ClusterLogs(cluster.fleet(), cluster.facts());
-        archive = ClusterArchive.list(cluster.fleet(), cluster.facts());
+        archive = logs.archive();
         var live =
                 readLiveHistory(logs, cache, hasBackups || !archive.timelines().isEmpty());
         Stream.concat(logs.failures().stream(), archive.failures().stream())
