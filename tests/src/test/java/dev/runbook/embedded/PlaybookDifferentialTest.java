@@ -3,9 +3,8 @@ package dev.runbook.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.AnsibleBinary;
-import dev.runbook.api.model.Problem;
+import dev.runbook.Repository;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
@@ -181,7 +180,7 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
     @Test
     void runsTheSameTasksOfGeneratedPlaybooks() throws Exception {
         int total = Integer.getInteger("playbooks", 10);
-        int refused = 0;
+
         var softly = new SoftAssertions();
         extraVariables.add(new RunbookLoadRequest.InputArgument("@" + directory.resolve("extra.yml"), "-e"));
         for (int first = 0; first < total; first += 25) {
@@ -200,10 +199,10 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
             }
             int generated = plays.size();
             messages.clear();
-            try (var plan = planWithoutRefusedPlays(plays)) {
+            try (var plan = prepare(String.join("", plays.values()))) {
                 assertThat(engine.apply(plan, listener).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
             }
-            refused += generated - plays.size();
+
             var actual = groupByPlayAndHost(messages.stream()
                     .map(message -> message.replaceFirst("^.: ", ""))
                     .toList());
@@ -217,25 +216,24 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                     .as("%s of %s", key, plays.get(key.substring(3)))
                     .isEqualTo(lines));
             expected.keySet().removeIf(key -> Objects.equals(expected.get(key), actual.get(key)));
-            System.out.printf(
-                    "%d playbooks, %d refused, newly different: %s%n", first + generated, refused, expected.keySet());
+            System.out.printf("%d playbooks, newly different: %s%n", first + generated, expected.keySet());
         }
         softly.assertAll();
-        assertThat(refused).isLessThanOrEqualTo(total / 10);
     }
 
-    /** Removes the plays that need a value which only the run knows. Any other refusal fails the test. */
-    private PlanResult.PreparedPlan planWithoutRefusedPlays(Map<String, String> plays) throws Exception {
-        problems.clear();
-        if (plan(String.join("", plays.values())) instanceof PlanResult.PreparedPlan plan) {
-            return plan;
-        }
-        var errors = problems.stream().filter(Problem::isError).toList();
-        assertThat(errors).allMatch(problem -> problem.code().equals("run-time-value"));
-        assertThat(plays.keySet().removeIf(errors.toString()::contains))
-                .as("%s names a play", errors)
-                .isTrue();
-        return planWithoutRefusedPlays(plays);
+    @Test
+    void handlesFailuresOnSeveralHostsLikeAnsible() throws Exception {
+        var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-failures.yml"));
+        Files.writeString(directory.resolve("once.yml"), "- debug: {msg: '{{ me }} includes'}");
+
+        assertThat(apply(playbook.substring(playbook.indexOf("- hosts"))).outcome())
+                .isInstanceOf(RunOutcome.SuccessOutcome.class);
+
+        assertThat(messages)
+                .map(message -> message.replaceFirst("^.: ", ""))
+                .containsExactlyInAnyOrderElementsOf(runAnsible(playbook).stream()
+                        .filter(message -> message.matches("[ab] .*"))
+                        .toList());
     }
 
     /** Groups the messages and the lines of the written files by keys such as "a: p7_", and deletes the files. */

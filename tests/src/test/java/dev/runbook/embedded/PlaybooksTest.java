@@ -8,9 +8,11 @@ import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,21 +87,84 @@ class PlaybooksTest extends LocalShellsTestBase {
         assertThat(directory.resolve("cut")).doesNotExist();
     }
 
-    @Test
-    void rollsBackIfValueThatThePlanUsedChangesBeforeItsTask() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"slurp: {src: DIR/version}", "stat: {path: DIR/new}", "command: echo creates=DIR/new"})
+    void refusesToStartIfReadOfThePlanIsOutOfDate(String read) throws Exception {
         write("version", "1");
-        try (var plan = prepare(PLAY + """
-                    - copy: {content: first, dest: DIR/first}
-                    - slurp: {src: DIR/version}
-                      register: version
-                    - copy: {content: '{{ version.content | b64decode }}', dest: DIR/copy}
-                """)) {
+        try (var plan = prepare(PLAY + "    - " + read + "\n    - command: touch DIR/ran")) {
             write("version", "2");
-            getFailure(engine.apply(plan, listener));
+            write("new", "");
+            assertThat(engine.apply(plan, listener).outcome()).asString().contains("the result of", "has changed");
         }
 
-        assertThat(directory.resolve("first")).doesNotExist();
-        assertThat(directory.resolve("copy")).doesNotExist();
+        assertThat(directory.resolve("ran")).doesNotExist();
+    }
+
+    @Test
+    void runsAlwaysOnEveryHostAfterItsBlockIsRolledBack() throws Exception {
+        var result = apply(PLAY.replace("hosts: a", "hosts: all") + """
+                    - file: {path: 'DIR/{{ inventory_hostname }}/before', state: directory}
+                    - block:
+                        - file: {path: 'DIR/{{ inventory_hostname }}/inside', state: directory}
+                        - {fail: {msg: broken}, when: inventory_hostname == 'a'}
+                      always:
+                        - shell: ls {{ inventory_hostname }} >{{ inventory_hostname }}.log; test {{ inventory_hostname }} = b
+                        - shell: echo second >>{{ inventory_hostname }}.log
+                """);
+
+        assertThat(result.outcome())
+                .isInstanceOf(RunOutcome.RolledBackOutcome.class)
+                .asString()
+                .contains("broken");
+        assertThat(directory.resolve("a.log")).hasContent("before");
+        assertThat(directory.resolve("b.log")).hasContent("before\nsecond");
+        assertThat(directory.resolve("b")).doesNotExist();
+    }
+
+    @Test
+    void rescuesOnlyTheFirstHostAfterRunOnceAndFailsTheRun() throws Exception {
+        var result = apply(PLAY.replace("hosts: a", "hosts: all") + """
+                    - block: [{command: 'false', run_once: true}]
+                      rescue: [shell: 'echo {{ inventory_hostname }} >>log']
+                    - shell: echo later >>log
+                """);
+
+        assertThat(result.outcome()).asString().contains("also fail b");
+        assertThat(directory.resolve("log")).hasContent("a");
+    }
+
+    @Test
+    void failsPingOfUnreachableHost() throws Exception {
+        unreachableHosts.add("b");
+
+        assertThat(plan("""
+                - {hosts: all, gather_facts: false, any_errors_fatal: true, tasks: [ping: {}]}
+                - {hosts: a, gather_facts: false, tasks: [command: echo]}
+                """)).isInstanceOf(PlanResult.PreflightFailure.class);
+    }
+
+    @Test
+    void keepsValueFromNoLogOutOfMessagesAndStoredFiles() throws Exception {
+        write("token", "tiger-lily");
+        succeed(PLAY + """
+                    - {command: cat token, register: token, no_log: true}
+                    - set_fact: {derived: '{{ token.stdout | replace("-", " ") }}'}
+                    - {name: 'use {{ item }}', shell: 'echo "{{ item }}" | tee used', loop: ['{{ hostvars.a.derived }}']}
+                    - {shell: 'echo $VALUE >>used', environment: {VALUE: '{{ derived }}'}}
+                    - copy: {content: 'x {{ derived }}', dest: DIR/copied}
+                    - debug: {var: derived}
+                """);
+
+        assertThat(directory.resolve("used")).hasContent("tiger lily\ntiger lily");
+        assertThat(directory.resolve("copied")).hasContent("x tiger lily");
+        assertThat(messages).asString().contains("no_log").doesNotContain("tiger");
+        for (var store : List.of("state", "host-a")) {
+            try (var files = Files.walk(directory.resolve(store))) {
+                for (var file : files.filter(Files::isRegularFile).toList()) {
+                    assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("tiger");
+                }
+            }
+        }
     }
 
     @Test
@@ -131,9 +196,9 @@ class PlaybooksTest extends LocalShellsTestBase {
     @Test
     void quotesTheConditionOfUntilAsItWasWritten() throws Exception {
         var result =
-                apply(PLAY + "    - {command: 'false', register: check, until: check.rc == 0, retries: 1, delay: 0}");
+                apply(PLAY + "    - {command: 'true', register: check, until: check.rc == 1, retries: 1, delay: 0}");
 
-        assertThat(getFailure(result).summary()).contains("`check.rc == 0` is false");
+        assertThat(result.outcome()).asString().contains("`check.rc == 1` is false");
     }
 
     @ParameterizedTest
@@ -170,25 +235,21 @@ class PlaybooksTest extends LocalShellsTestBase {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            true  | run-time-value     | command: echo text
-            true  | run-time-value     | command: touch ran, changed_when: false
-            true  | run-time-value     | command: touch ran, check_mode: false, when: first.rc == 0
-            false | probes-not-allowed | command: touch ran, changed_when: false, check_mode: false
+            true  | false | changed_when: false
+            true  | false | check_mode: false, when: first.rc == 0
+            false | false | changed_when: false, check_mode: false
+            true  | true  | check_mode: false
             """)
-    void refusesOutputOfCommandAsArgument(boolean runsProbes, String code, String task) throws Exception {
+    void runsCommandForForecastOnlyIfAuthorAndUserPermitIt(boolean runsProbes, boolean runs, String keywords)
+            throws Exception {
         isProbeExecutionAllowed = runsProbes;
-        plan(PLAY + """
+        prepare(PLAY + """
                     - {command: 'false', register: first, ignore_errors: true}
-                    - {%s, register: result}
+                    - {command: touch ran, %s, register: result}
                     - copy: {content: '{{ result.stdout }}', dest: DIR/x}
-                """.formatted(task));
+                """.formatted(keywords)).close();
 
-        assertThat(problems)
-                .filteredOn(Problem::isError)
-                .singleElement()
-                .asString()
-                .contains(code, "runbook.yml:6:");
-        assertThat(directory.resolve("ran")).doesNotExist();
+        assertThat(Files.exists(directory.resolve("ran"))).isEqualTo(runs);
     }
 
     @Test
@@ -275,7 +336,7 @@ class PlaybooksTest extends LocalShellsTestBase {
                         .waitFor())
                 .isZero();
 
-        prepare(PLAY + """
+        succeed(PLAY + """
                     - check_mode: false
                       delegate_to: localhost
                       throttle: 1
@@ -283,7 +344,7 @@ class PlaybooksTest extends LocalShellsTestBase {
                         - file: {path: DIR/cache, state: directory, mode: 0710}
                         - unarchive: {src: DIR/archive.tar, dest: DIR/cache, mode: 'u=rwx,go=', extra_opts: [--strip-components=1]}
                     - copy: {src: DIR/cache/tool, dest: DIR/tool}
-                """).close();
+                """);
 
         assertThat(Files.getPosixFilePermissions(directory.resolve("cache")))
                 .isEqualTo(PosixFilePermissions.fromString("rwx--x---"));
@@ -309,7 +370,9 @@ class PlaybooksTest extends LocalShellsTestBase {
                     - copy: {content: '{{ syntax }}', dest: DIR/x}
                 """;
 
-        assertThat(getFailure(apply(playbook.replace("VERSION", "1"))).summary())
+        assertThat(apply(playbook.replace("VERSION", "1")).outcome())
+                .isInstanceOf(RunOutcome.RolledBackOutcome.class)
+                .asString()
                 .contains("\"syntax\" is undefined");
         succeed(playbook.replace("VERSION", "2"));
         assertThat(directory.resolve("x")).hasContent("new");
@@ -340,7 +403,6 @@ class PlaybooksTest extends LocalShellsTestBase {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             {mount: {path: /mnt, state: mounted}}                    | mount
-            {command: 'true', args: {creates: DIR/x}, retries: 2}    | repeating a command
             {command: 'true', async: 5}                              | async
             {copy: {content: x, dest: DIR/x, colour: red}}           | colour
             {debug: {msg: '{{ lookup(''pipe'', ''true'') }}'}}       | pipe
@@ -356,7 +418,6 @@ class PlaybooksTest extends LocalShellsTestBase {
             {command: 'true', args: {chdir: '~'}}                                              | ~
             {command: 'true', register: r, failed_when: r.delta is defined}                    | delta
             {copy: {content: x, dest: DIR/x}, register: r, changed_when: r.dest is defined} | dest
-            {copy: {content: x, dest: DIR/x}, register: r, until: r is not changed}            | repeating copy
             """)
     void refusesTaskWithItsLineBeforeAnyChange(String task, String cause) throws Exception {
         assertThat(plan(PLAY + "    - copy: {content: x, dest: DIR/first}\n    - " + task))

@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -64,6 +66,7 @@ final class HostFactGatherer {
             new Distribution("Flatcar", "Flatcar"));
 
     private final Map<String, String> outputs = new TreeMap<>();
+    private final Set<SupplementaryPlanData.RecordedProbeResult> otherChecks = new LinkedHashSet<>();
 
     /** Queries all hosts in parallel, and returns the failures. */
     List<Problem> gather(NodeSet fleet) {
@@ -120,8 +123,18 @@ final class HostFactGatherer {
         }
     }
 
+    /** Adds another read on which the plan rests. */
+    void addCheck(String host, RunCommandAction command, String stdout) {
+        otherChecks.add(new SupplementaryPlanData.RecordedProbeResult(
+                command.describe(), host, command, Map.of("stdout", Sha256.hashText(stdout))));
+    }
+
     /** Returns the checks that notice a change of the facts before the plan is applied. */
     Stream<SupplementaryPlanData.RecordedProbeResult> streamChecks() {
+        return Stream.concat(streamFactChecks(), otherChecks.stream());
+    }
+
+    private Stream<SupplementaryPlanData.RecordedProbeResult> streamFactChecks() {
         return outputs.entrySet().stream()
                 .map(output -> new SupplementaryPlanData.RecordedProbeResult(
                         PROBE,
@@ -142,13 +155,16 @@ final class HostFactGatherer {
         node.setMaskedSecrets(Secrets.NONE);
         var result = node.executeReadOnlyActionWithoutLock(check.command());
         if (!(result instanceof ActionResult.SuccessResult success)) {
-            return Optional.of("the host facts have become unreadable ("
-                    + result.findFailure().orElseThrow().summary() + ")");
+            return Optional.of("cannot " + (check.probe().equals(PROBE) ? "read the host facts" : check.probe())
+                    + " again (" + result.findFailure().orElseThrow().summary() + ")");
         }
         return Sha256.hashText(success.output().orElseThrow().stdout())
                         .equals(check.digests().get("stdout"))
                 ? Optional.empty()
-                : Optional.of("a host fact, such as the name or an address, has changed");
+                : Optional.of(
+                        check.probe().equals(PROBE)
+                                ? "a host fact, such as the name or an address, has changed"
+                                : "the result of \"" + check.probe() + "\" has changed");
     }
 
     private static String readScript() {

@@ -132,6 +132,11 @@ final class PlaybookHostReader implements HostReader, AutoCloseable {
     }
 
     @Override
+    public void requireSameOutput(InventoryHost host, RunCommandAction command, String stdout) {
+        facts.addCheck(host.name(), command, stdout);
+    }
+
+    @Override
     public boolean allowsCommands() {
         return allowsCommands;
     }

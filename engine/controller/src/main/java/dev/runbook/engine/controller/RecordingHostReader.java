@@ -53,4 +53,9 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
             live.pause(duration);
         }
     }
+
+    @Override
+    public void requireSameOutput(InventoryHost host, RunCommandAction command, String stdout) {
+        live.requireSameOutput(host, command, stdout);
+    }
 }

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -205,19 +204,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
             environment.put(PRIVATE_COMMAND, scope.protect(SecretText.of(CommandText.formatCommandLine(argv))));
             argv = List.of("sh", "-c", "eval \"unset %1$s; exec $%1$s\"".formatted(PRIVATE_COMMAND));
         }
-        List<String> launcher = List.of();
-        if (!environment.isEmpty() && new TaskUser(scope).findOtherUser().isPresent()) {
-            // Variables such as LD_PRELOAD must not reach the programs that still run as root, so the variables
-            // get other names until the switch. An argument would show a secret in the process list.
-            var script = new StringBuilder();
-            for (var name : new TreeSet<>(environment.keySet())) {
-                script.append("export %1$s=\"$RUNBOOK_ENV_%1$s\"; unset RUNBOOK_ENV_%1$s; ".formatted(name));
-            }
-            launcher = List.of("/bin/sh", "-c", script + "exec \"$@\"", "sh");
-            environment = environment.entrySet().stream()
-                    .collect(Collectors.toMap(entry -> "RUNBOOK_ENV_" + entry.getKey(), Map.Entry::getValue));
-        }
-        launcher = switchUser(launcher);
+        var launcher = switchUser(List.of());
         argv = prepend(launcher, argv);
         var directory =
                 Optional.of(requireExpanded(arguments.takeText("chdir", ""))).filter(text -> !text.isEmpty());
@@ -246,26 +233,23 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         return new Outcome.Command(
                 action,
                 Outcome.Purpose.PROGRAM,
-                output -> describeCommand(written, usesShell, output),
+                output -> describeCommand(written, output),
                 Optional.empty(),
                 skipCheck);
     }
 
-    private static Map<String, Object> describeCommand(Object command, boolean usesShell, CommandResult output) {
+    private static Map<String, Object> describeCommand(Object command, CommandResult output) {
         var fields = new HashMap<>(TaskResults.describeOutput(output));
         fields.put("cmd", command);
         fields.put("changed", true);
         fields.put("msg", output.code() == 0 ? "" : "non-zero return code");
         fields.put(LazyMap.UNAVAILABLE_KEYS, TaskResults.UNAVAILABLE_COMMAND_FIELDS);
-        // Ansible reports the error number of a missing executable, where timeout(1) exits with 127.
-        if (!usesShell && output.code() == 127 && output.stderr().contains("timeout: ")) {
-            fields.putAll(Map.of("rc", 2L, "changed", false, "msg", "Error executing command."));
-        }
+
         return fields;
     }
 
     private static Map<String, Object> describeSkippedCommand(Object command, CommandResult output) {
-        var fields = new HashMap<>(describeCommand(command, /* usesShell= */ true, output));
+        var fields = new HashMap<>(describeCommand(command, output));
         fields.put("changed", false);
         fields.put(
                 "msg",

@@ -22,6 +22,9 @@ public interface HostReader {
     /** Runs a command that changes nothing. Returns empty if the host is simulated or the command does not succeed. */
     Optional<CommandResult> read(InventoryHost host, RunCommandAction command);
 
+    /** Makes the run refuse to start unless a read-only command still has the given standard output. */
+    default void requireSameOutput(InventoryHost host, RunCommandAction command, String stdout) {}
+
     /** Returns whether the user permits a forecast to run the tasks that have {@code check_mode: false}. */
     boolean allowsCommands();
 

@@ -7,6 +7,7 @@ import dev.runbook.api.model.CommandResult;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,5 +126,29 @@ final class HostReads {
             return reader.read(host, action);
         }
         return firstStage.results.computeIfAbsent(new Query(host.name(), action), _ -> reader.read(host, action));
+    }
+
+    /**
+     * Repeats a read before the run starts, because the operator may confirm the plan much later. Only the output up to the
+     * first comma is compared. For {@code stat}, that is whether the path exists, because times and sizes change on a healthy host.
+     */
+    void checkAgainBeforeRun(InventoryHost host, RunCommandAction read, CommandResult output) {
+        if (expansion.stages.isForecast()
+                || expansion.stages.hasStarted()
+                || read.argv().stream().anyMatch(word -> word.matches("/(proc|sys)/.*"))) {
+            return;
+        }
+        var argv = new ArrayList<>(List.of("sh", "-c", "\"$@\" | cut -d , -f 1", "sh"));
+        argv.addAll(read.argv());
+        reader.requireSameOutput(
+                host,
+                new RunCommandAction(
+                        argv,
+                        read.workingDirectory(),
+                        read.deadline(),
+                        read.effect(),
+                        read.description(),
+                        read.options()),
+                output.stdout().replaceAll(",.*", ""));
     }
 }

@@ -406,11 +406,14 @@ final class ItemRun {
             return Optional.empty();
         }
         // The first stage can become a saved plan, so private data is left to a step.
-        return expansion
+        var found = expansion
                 .reads
                 .read(getTarget(), command.action())
-                .filter(output -> !CommandModules.hasReadPrivateData(command, output))
-                .map(StepResult::ofRead);
+                .filter(output -> !output.truncated() && !CommandModules.hasReadPrivateData(command, output));
+        if (found.isPresent() && command.fact().isEmpty() && !task.getModule().equals("find")) {
+            expansion.reads.checkAgainBeforeRun(getTarget(), command.action(), found.get());
+        }
+        return found.map(StepResult::ofRead);
     }
 
     private void awaitResult(TaskEvaluator.Evaluation evaluated, HostStep written, Trigger changes) {
@@ -595,6 +598,11 @@ final class ItemRun {
         addVerdict(isHandled ? Verdict.Status.HANDLED : Verdict.Status.FAILED, isChanged);
         if (doubt.isPresent()) {
             possibleFailure = isIgnored ? Optional.empty() : doubt;
+            if (Refusals.isTaskFailure(cause) && !isIgnored && !expansion.hasEstimates) {
+                expansion.report(describe(cause)
+                        .withHint("the task fails if the run reaches it")
+                        .asWarning());
+            }
             if (step.isEmpty()) {
                 writeNote("may fail, depending on " + doubt.get(), StepWriter.Effects.NONE);
             }

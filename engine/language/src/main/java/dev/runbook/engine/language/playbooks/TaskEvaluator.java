@@ -176,8 +176,9 @@ record TaskEvaluator(TaskScope scope) {
             }
 
             default ->
-                new CommandModules(scope, arguments)
+                new LocalhostModules(scope, arguments)
                         .find(module)
+                        .or(() -> new CommandModules(scope, arguments).find(module))
                         .or(() -> new StepModules(scope, arguments).find(module))
                         .orElseThrow(() -> refuseModule(module));
         };

@@ -77,6 +77,10 @@ final class TaskResults {
         if (outcome instanceof Outcome.Command command) {
             fields.put("changed", command.purpose() == Outcome.Purpose.PROGRAM && !hasFailed);
             step.command().map(command.fields()).ifPresent(fields::putAll);
+            // The status is then an error number, which a command could also exit with.
+            if (step.message().contains("could not be executed")) {
+                fields.putAll(Map.of("changed", false, "msg", "Error executing command."));
+            }
         } else {
             fields.put("changed", step.status() == StepResult.Status.CHANGED);
             step.command().map(TaskResults::describeOutput).ifPresent(fields::putAll);

@@ -1,6 +1,5 @@
 package dev.runbook.engine.language.playbooks;
 
-import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.jinja.JinjaValue;
@@ -60,13 +59,7 @@ record TaskUser(TaskScope scope) {
                         .matches("(ansible\\.builtin\\.)?su(do)?")) {
             throw Refusals.unsupported("this become_method", "use sudo");
         }
-        if (usesSudo && !becomes) {
-            scope.expansion.report(Problem.onCommandLine(
-                            "ansible-difference",
-                            "tasks without `become` get the PATH and the umask of sudo, because other tasks on their hosts use `become`",
-                            "if such a task depends on them, set PATH under `environment`, and give its files a `mode`")
-                    .asWarning());
-        }
+
         var users = scope.expansion.reads.getUsers(host);
         var wanted = becomes ? named.orElse("root") : users.getLast();
         if (wanted.equals(users.getFirst())) {

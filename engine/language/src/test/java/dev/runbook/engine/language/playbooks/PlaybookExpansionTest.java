@@ -14,6 +14,7 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the refusals that depend only on the text of a playbook. The hosts are a and b. */
+/** Tests where the stages of a playbook end, and what its forecast reports. The hosts are a and b. */
 class PlaybookExpansionTest {
     private static final String PLAY = "- hosts: a\n  gather_facts: false\n  tasks:\n";
     private static final Catalog CATALOG = new Catalog(List.of(new Copy()));
@@ -58,56 +59,87 @@ class PlaybookExpansionTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            {debug: {var: item}, with_fileglob: DIR/*.db}   | before the command at
-            {debug: {var: item}, with_file: inventory.yml}  | before the command at
-            {copy: {src: /etc/passwd, dest: DIR/x}}         | before the command at
-            {setup: {}}                                     | gathering the facts again
+            0 | {command: echo, when: copied is changed or ran.changed}
+            0 | {command: echo, when: copied.changed, changed_when: false}
+            0 | {stat: {path: /}, register: unused}
+            1 | {command: 'echo {{ ran.stdout }}'}
+            1 | {command: echo, when: copied is not changed}
+            1 | {set_fact: {x: 1}, when: copied is changed}
+            1 | {command: echo, ignore_errors: true}
+            1 | {debug: {var: item}, with_fileglob: DIR/*.db}
+            1 | {debug: {var: item}, with_file: inventory.yml}
+            1 | {copy: {src: /etc/passwd, dest: DIR/x}}
+            1 | {setup: {}}
             """)
-    void refusesReadThatWouldMissTheEffectOfEarlierCommand(String task, String cause) throws Exception {
-        expand("- hosts: a\n  tasks:\n    - command: touch DIR/one.db\n    - " + task);
+    void endsStageOnlyIfTaskNeedsIt(int boundaries, String task) throws Exception {
+        var forecast = expand(PLAY + """
+                    - {copy: {content: x, dest: DIR/x}, register: copied}
+                    - {command: touch DIR/one.db, register: ran}
+                """ + "    - " + task);
 
-        assertThat(problems)
-                .filteredOn(Problem::isError)
-                .singleElement()
-                .asString()
-                .contains(cause, "runbook.yml:4:");
+        assertThat(problems).isEmpty();
+        assertThat(forecast.boundaries().values())
+                .hasSize(boundaries)
+                .allMatch(boundary -> boundary.position().line() == 6);
     }
 
-    @Test
-    void refusesRunOnceThatFirstHostMayNotReach() throws Exception {
-        write("once.yml", "- {command: 'true', run_once: true}");
-        expand("""
-                - hosts: all
-                  gather_facts: false
-                  tasks:
-                    - {stat: {path: 'DIR/{{ inventory_hostname }}'}, register: found}
-                    - {include_tasks: once.yml, when: not found.stat.exists}
-                """);
-
-        assertThat(problems)
-                .filteredOn(Problem::isError)
-                .singleElement()
-                .asString()
-                .contains("run_once");
-    }
-
-    @Test
-    void namesTheLineOfTaskThatNeedsTheOutputOfChange() throws Exception {
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
+            mount        ; {mount: {path: '{{ ran.stdout }}'}}
+            mount        ; {mount: {path: /}, when: ran.rc == 1}
+            mount        ; {mount: {path: '{{ item }}'}, loop: '{{ ran.stdout_lines }}'}
+            mount        ; {block: [command: echo], rescue: [mount: {path: /}]}
+            colour       ; {copy: {content: '{{ ran.stdout }}', dest: /x, colour: red}}
+            json_query   ; {set_fact: {x: '{{ ran.stdout | json_query(1) }}'}}
+            json_query   ; {command: echo, when: ran.stdout | json_query(1)}
+            json_query   ; {command: echo, register: r, until: r.stdout | json_query(1)}
+            delta        ; {debug: {var: ran.delta}}
+            runbook_undo ; {command: 'echo {{ hidden.stdout }}', vars: {runbook_undo: echo}}
+            """)
+    void refusesUnsupportedTaskThatDependsOnResult(String cause, String task) throws Exception {
         expand(PLAY + """
-                    - {command: touch DIR/x, register: touched}
-                    - copy: {content: '{{ touched.stdout }}', dest: DIR/y}
-                """);
+                    - {command: echo, register: ran}
+                    - {command: echo, register: hidden, no_log: true}
+                """ + "    - " + task);
 
         assertThat(problems)
                 .filteredOn(Problem::isError)
                 .singleElement()
-                .extracting(Problem::where)
                 .asString()
-                .contains("runbook.yml:5:");
+                .contains(cause, "runbook.yml:6:");
+    }
+
+    @Test
+    void forecastsRecursionAndFailureThatDependOnResult() throws Exception {
+        write("again.yml", "- {block: [command: echo], rescue: [include_tasks: again.yml, fail: {}]}");
+
+        var forecast = expand(PLAY + "    - include_tasks: again.yml");
+
+        assertThat(problems).isEmpty();
+        assertThat(forecast.steps()).map(Step::name).containsExactly("command", "fail", "fail");
+    }
+
+    @Test
+    void forecastsEveryHostIfDelegateIsUnknown() throws Exception {
+        var forecast = expand(PLAY + """
+                    - {command: echo b, register: leader}
+                    - {command: echo, delegate_to: '{{ leader.stdout }}'}
+                """);
+
+        assertThat(forecast.hosts()).map(InventoryHost::name).contains("a", "b");
+    }
+
+    @Test
+    void warnsOfKeywordsWithoutEffect() throws Exception {
+        expand("- {hosts: a, max_fail_percentage: 30, force_handlers: true, strategy: free, ignore_unreachable: true}");
+
+        assertThat(problems)
+                .hasSize(4)
+                .allMatch(problem -> !problem.isError() && problem.summary().contains("has no effect"));
     }
 
     /** Expands a playbook in which DIR stands for the test's directory, and collects the problems of a refusal. */
-    private void expand(String playbook) throws IOException {
+    private Forecast expand(String playbook) throws IOException {
         var request = new RunbookLoadRequest(
                 write("runbook.yml", playbook.replace("DIR", directory.toString())),
                 List.of(write("inventory.yml", "all: {hosts: {a: {}, b: {}}, vars: {ansible_connection: local}}")),
@@ -118,7 +150,9 @@ class PlaybookExpansionTest {
         var loaded = (RunbookLoadResult.LoadedRunbook) new RunbookLoader(CATALOG).load(request);
         var run = new RunIdentity("run", "token", Instant.EPOCH, directory);
         try (var interpreter = new Interpreter(CATALOG, request, loaded, new UnknownHosts(), run)) {
-            problems.addAll(interpreter.forecast(new UnknownHosts()).problems());
+            var forecast = interpreter.forecast(new UnknownHosts());
+            problems.addAll(forecast.problems());
+            return forecast;
         }
     }
 
