@@ -19,6 +19,10 @@
       block:
         - blockinfile: {path: "{{ d }}/block", block: zq-diff-false, create: true}
     - lineinfile: {path: "{{ d }}/block", line: next to hidden text}
+    - {shell: "echo zq-result", register: hidden, no_log: true, changed_when: false}
+    - set_fact: {derived: "{{ hidden.stdout | b64encode }}"}
+    - {command: "echo {{ derived }}", changed_when: false}
+    - copy: {dest: "{{ d }}/result", content: "{{ hidden.stdout }}", mode: "0600"}
     - uri: {url: "http://user:zq-url-login@{{ web }}/?token=zq-url-query", headers: {X-Value: zq-header}}
     - get_url: {url: "http://user:zq-download-login@{{ web }}/", dest: "{{ d }}/download"}
 

@@ -123,6 +123,7 @@ class SecretSourcesTest {
         assertThat(applied.stderr()).containsPattern("a: path.write of run .* in \\d+ ms");
         assertThat(directory.resolve("host/new")).hasContent("zq-new-file");
         assertThat(directory.resolve("host/role")).hasContent("zq-role");
+        assertThat(directory.resolve("host/result")).hasContent("zq-result");
         assertThat(directory.resolve("host/encrypted"))
                 .content(UTF_8)
                 .startsWith("zq-vault-value zq-age-value zq-sops-value");

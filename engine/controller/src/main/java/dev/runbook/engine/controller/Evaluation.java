@@ -15,12 +15,15 @@ import dev.runbook.engine.runtime.journal.StepVerdict;
 import dev.runbook.engine.runtime.plan.EarlierStages;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.StageLayout;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +32,14 @@ final class Evaluation implements AutoCloseable {
     private static final String PLANNED = "planned stage";
     private static final String OUTCOME = "outcome";
 
-    /** A planned stage. {@code digest} identifies the tasks from which the stage was planned. */
-    private record StoredStage(String digest, int stepCount, StageLayout layout) {}
+    /** A planned stage. {@code digest} identifies the tasks from which the stage was planned, and {@code files} has the SHA-256 of each source that it was the first to read. */
+    private record StoredStage(String digest, Map<String, String> files, int stepCount, StageLayout layout) {}
 
     private final Interpreter interpreter;
     private final ResultsFile results;
     private final EarlierStages earlier = new EarlierStages();
     private final Map<StepResult.Key, StageLayout.Placement> placements = new HashMap<>();
+    private final Set<Path> sourceFiles = new HashSet<>();
     private final Map<String, SensitiveString> secrets = new HashMap<>();
 
     /** The index of the first step of each planned stage, by the number of the stage. */
@@ -78,8 +82,12 @@ final class Evaluation implements AutoCloseable {
 
     /** Stores how the current stage has been planned. */
     void recordPlan(Progress.Stage stage, StagePlanner.PlannedStage planned) {
+        var newFiles = new ArrayList<>(stage.runbook().runbook().includedFiles());
+        newFiles.removeAll(sourceFiles);
         var steps = planned.plan().steps();
-        results.append(PLANNED, new StoredStage(computeDigest(stage), steps.size(), planned.layout()));
+        results.append(
+                PLANNED,
+                new StoredStage(computeDigest(stage), RunSources.hashFiles(newFiles), steps.size(), planned.layout()));
         addStage(stage, steps, planned.layout());
     }
 
@@ -96,6 +104,7 @@ final class Evaluation implements AutoCloseable {
                 continue;
             }
             var stored = results.take(PLANNED, StoredStage.class);
+            RunSources.requireUnchanged(stored.files());
             if (!(current instanceof Progress.Stage stage)
                     || !computeDigest(stage).equals(stored.digest())) {
                 throw describeDifference(current);
@@ -129,6 +138,7 @@ final class Evaluation implements AutoCloseable {
     private void addStage(Progress.Stage stage, List<PlannedStep> steps, StageLayout layout) {
         firstSteps.put(stage.number(), earlier.steps().size());
         earlier.add(stage.runbook(), steps, layout);
+        sourceFiles.addAll(stage.runbook().runbook().includedFiles());
         newestPlacements = layout.placements();
         newestPlacements.forEach(placement -> placements.put(placement.source(), placement));
     }

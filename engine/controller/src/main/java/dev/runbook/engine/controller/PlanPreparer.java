@@ -159,6 +159,12 @@ final class PlanPreparer {
                     List.copyOf(problems));
         }
 
+        List<Path> listSources() {
+            var sources = new ArrayList<>(first.runbook().runbook().includedFiles());
+            sources.addAll(forecast.sources());
+            return sources;
+        }
+
         StageContext createContext() {
             return StageContext.of(new EarlierStages(), first);
         }
@@ -313,7 +319,7 @@ final class PlanPreparer {
                         .acceptFirstStage(
                                 stages.get().first(),
                                 new StagePlanner.PlannedStage(plan, first.layout()),
-                                all.runbook().includedFiles());
+                                stages.get().listSources());
             }
             return completePlan(loaded, plan, fleet, resolver, stages.map(Stages::driver));
         } catch (StagePlanner.RejectedStageException e) {

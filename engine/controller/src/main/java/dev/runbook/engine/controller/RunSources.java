@@ -38,12 +38,13 @@ record RunSources(
         Map<String, String> files,
         String inventory) {
 
+    private static final String UNREADABLE = "";
+
     static RunSources of(
             RunIdentity run,
             RunbookLoadRequest request,
             RunbookLoadResult.LoadedRunbook loaded,
-            Collection<Path> sourceFiles)
-            throws UsageException {
+            Collection<Path> sourceFiles) {
         var values = new ArrayList<>(request.values());
         if (!loaded.runbook().inputs().isEmpty()) {
             values.removeIf(value -> !value.text().startsWith("ansible_"));
@@ -58,10 +59,6 @@ record RunSources(
                 paths.add(environment.resolvePath(text.substring(1)));
             }
         }
-        var hashes = new TreeMap<String, String>();
-        for (var path : paths) {
-            hashes.put(path.toString(), hash(path));
-        }
         return new RunSources(
                 run,
                 environment.workingDirectory(),
@@ -71,12 +68,35 @@ record RunSources(
                 request.limit(),
                 request.tags(),
                 request.unreachable(),
-                hashes,
+                hashFiles(paths),
                 InventoryFingerprint.ofTaskVariables(loaded.inventory()));
     }
 
-    private static String hash(Path file) throws UsageException {
-        return LocalFileHash.hashFiles(List.of(file)).orElse("");
+    static Map<String, String> hashFiles(Collection<Path> paths) {
+        var hashes = new TreeMap<String, String>();
+        paths.forEach(path -> hashes.put(path.toString(), hash(path)));
+        return hashes;
+    }
+
+    /** Throws {@link ReplayException} if a file differs from the result of {@link #hashFiles}. */
+    static void requireUnchanged(Map<String, String> hashes) {
+        hashes.forEach((file, expected) -> {
+            if (expected.equals(UNREADABLE)) {
+                throw new ReplayException(file + " was not a regular file, so it cannot be read again");
+            }
+            if (!hash(Path.of(file)).equals(expected)) {
+                throw ReplayException.forChanged(file);
+            }
+        });
+    }
+
+    private static String hash(Path file) {
+        try {
+            return LocalFileHash.hashFiles(List.of(file)).orElse(UNREADABLE);
+        } catch (UsageException e) {
+            // Only a replay needs the file again, and reports it.
+            return UNREADABLE;
+        }
     }
 
     /** Returns the original request, with the inventories, the passwords and the secret inputs of the current command. */
@@ -107,12 +127,8 @@ record RunSources(
     }
 
     /** Loads the result of {@link #toRequest}. Throws {@link ReplayException} if a source differs. */
-    RunbookLoadResult.LoadedRunbook load(Catalog catalog, RunbookLoadRequest request) throws UsageException {
-        for (var file : files.entrySet()) {
-            if (!hash(Path.of(file.getKey())).equals(file.getValue())) {
-                throw ReplayException.forChanged(file.getKey());
-            }
-        }
+    RunbookLoadResult.LoadedRunbook load(Catalog catalog, RunbookLoadRequest request) {
+        requireUnchanged(files);
         if (!RunbookLoader.listInputNames(request).containsAll(secretInputs)) {
             throw new ReplayException("the tasks need the secret inputs " + String.join(", ", secretInputs)
                     + ", which are never stored. Pass them with -e @FILE");

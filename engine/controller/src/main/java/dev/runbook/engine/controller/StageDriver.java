@@ -40,6 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 
 /** Connects the interpreter to the executor. Gives the interpreter the results of each stage, and plans the next stage. */
 public final class StageDriver implements StageSource, AutoCloseable {
@@ -121,8 +122,11 @@ public final class StageDriver implements StageSource, AutoCloseable {
             driver.rewindTo(run.state());
             release = () -> {};
             return driver;
-        } catch (IOException | UncheckedIOException | UsageException e) {
-            throw new ReplayException("the earlier tasks cannot be evaluated again: " + e.getMessage());
+        } catch (IOException | UncheckedIOException e) {
+            throw new ReplayException("cannot read " + path + ": " + e.getMessage());
+        } catch (JacksonException e) {
+            // The message of the parser may quote a secret.
+            throw new ReplayException("another version of runbook has written " + path);
         } finally {
             release.run();
         }
@@ -151,8 +155,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
     }
 
     /** Records the plan of the first stage, and the state of the files that the operator is about to confirm. */
-    void acceptFirstStage(Progress.Stage stage, StagePlanner.PlannedStage planned, List<Path> sourceFiles)
-            throws UsageException {
+    void acceptFirstStage(Progress.Stage stage, StagePlanner.PlannedStage planned, List<Path> sourceFiles) {
         run = planned.plan().run();
         sources = Optional.of(RunSources.of(run, request, loaded, sourceFiles));
         evaluation.recordPlan(stage, planned);
@@ -214,6 +217,11 @@ public final class StageDriver implements StageSource, AutoCloseable {
         } catch (UncheckedIOException e) {
             return new Unavailable("cannot store the results in "
                     + engine.store().resultsPath(run.id()) + ": " + e.getCause().getMessage());
+        } catch (RuntimeException e) {
+            // A bug in a plugin or in the interpreter would otherwise end every attempt to roll the run back.
+            LOG.debug("cannot prepare the next stage", e);
+            return new Unavailable("internal error (" + e.getClass().getSimpleName()
+                    + ") while preparing the next stage; the diagnostic log has the details");
         } finally {
             // A read of the interpreter replaces the secrets of its host, and a rollback needs those of every stage.
             if (!secrets().values().isEmpty()) {

@@ -7,6 +7,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.SecretResolver;
+import dev.runbook.engine.language.playbooks.Forecast;
 import dev.runbook.engine.runtime.facts.FactCollector;
 import dev.runbook.engine.runtime.facts.FactProvider;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -37,8 +38,8 @@ record StagePlanner(Engine engine, NodeSet fleet, RunIdentity run, ControllerFil
 
     static List<FactProvider> findRequiredProviders(Catalog catalog, RunbookLoadResult.LoadedRunbook loaded) {
         return catalog.extensions(FactProvider.class).stream()
-                .filter(provider ->
-                        loaded.selectedSteps().stream().anyMatch(step -> provider.isRequiredBy(loaded, step)))
+                .filter(provider -> loaded.selectedSteps().stream()
+                        .anyMatch(step -> !Forecast.isUnknownChange(step) && provider.isRequiredBy(loaded, step)))
                 .toList();
     }
 

@@ -43,6 +43,6 @@ public record CliCommandResults(
 
     /** Returns the result of each planned step on each host, based on the events of the run. */
     public List<StepResult> buildStepResults() {
-        return StepResult.of(events.isEmpty() ? plan.map(Plan::withForecastSteps) : plan, events);
+        return StepResult.of(plan, events);
     }
 }

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param boundaries the ends of stages, by the number of {@code steps} before them
  * @param hosts every host that any stage may use
  * @param problems the warnings, and the errors that must prevent the run
- * @param sources the files of tasks and variables that the forecast has read
+ * @param sources the files of tasks, variables and templates that the forecast has read
  * @param needsEscalation whether the request must be loaded again with {@link Playbooks#ESCALATION}
  */
 public record Forecast(

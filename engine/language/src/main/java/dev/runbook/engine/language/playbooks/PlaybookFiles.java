@@ -93,6 +93,12 @@ final class PlaybookFiles {
         return List.copyOf(sources);
     }
 
+    List<Path> listDocumentsAndTemplates() {
+        var all = new ArrayList<>(sources);
+        all.addAll(templates.keySet());
+        return all;
+    }
+
     private String formatPath(Path path) {
         var base = environment.workingDirectory();
         return (path.startsWith(base) ? base.relativize(path) : path).toString();

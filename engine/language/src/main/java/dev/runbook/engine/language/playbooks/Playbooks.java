@@ -1,6 +1,7 @@
 package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.StepType;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
@@ -151,5 +152,10 @@ public final class Playbooks {
                                 .toList());
             });
         }
+    }
+
+    /** Returns whether a step type stands for a task that only runs a command, such as {@code shell}. */
+    public static boolean isCommandTask(StepType<?> type) {
+        return ActionStep.COMMAND.equals(type);
     }
 }

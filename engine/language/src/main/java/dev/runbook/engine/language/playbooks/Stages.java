@@ -199,7 +199,7 @@ final class Stages {
                 boundaries,
                 expansion.listUsedHosts(),
                 takeNewProblems(),
-                expansion.files.listDocuments(),
+                expansion.files.listDocumentsAndTemplates(),
                 false);
     }
 

@@ -39,10 +39,11 @@ public record Plan(
         return new LinkedHashSet<>(facts.hosts().keySet());
     }
 
-    /** Returns whether any action modifies a host. As in Ansible, a reload of the unit files alone does not count. */
+    /** Returns whether any action modifies a host, or a later stage may do so. As in Ansible, a reload of the unit files alone does not count. */
     public boolean hasChanges() {
-        return forecast.filter(PlanForecast::mayChangeHosts).isPresent()
-                || steps.stream()
+        var all = withForecastSteps().steps();
+        return all.stream().anyMatch(step -> step.roles().contains(PlanForecast.UNKNOWN))
+                || all.stream()
                         .flatMap(step -> step.hosts().values().stream())
                         .flatMap(host -> host.actions().stream())
                         .anyMatch(action -> action.changesHostState()

@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.plan;
 
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.language.playbooks.Progress;
 import java.util.List;
 
@@ -8,9 +9,11 @@ import java.util.List;
  *
  * @param boundary the end of the first stage
  * @param steps the expected steps, whose indexes continue those of the first stage
- * @param mayChangeHosts whether any later task may change a host
  */
-public record PlanForecast(Progress.Boundary boundary, List<PlannedStep> steps, boolean mayChangeHosts) {
+public record PlanForecast(Progress.Boundary boundary, List<PlannedStep> steps) {
+    /** The role of a step that may change its hosts, but whose actions are known only during the run. */
+    public static final StepExecutionRole UNKNOWN = new StepExecutionRole("UNKNOWN");
+
     public PlanForecast {
         steps = List.copyOf(steps);
     }

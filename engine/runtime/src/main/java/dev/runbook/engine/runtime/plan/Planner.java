@@ -82,9 +82,6 @@ public final class Planner {
     /** The reasons why the current step fails without rejecting the plan, by executing host. */
     private final Map<String, String> currentFailures = new HashMap<>();
 
-    /** Whether a step of the forecast could not be planned. */
-    private boolean isForecastIncomplete;
-
     /** The number of planned steps that are not a forecast, including those of earlier stages. */
     private int exactStepCount;
 
@@ -149,14 +146,9 @@ public final class Planner {
 
     /** Returns the forecast within the result of {@link #planStage}, for the first stage of a run. */
     public PlanForecast extractForecast(Plan plan) {
-        var later = new Plan(
-                run,
-                plan.runbook(),
-                plan.steps().subList(exactStepCount, plan.steps().size()),
-                facts,
-                List.of());
         return new PlanForecast(
-                stage.boundaries().firstEntry().getValue(), later.steps(), isForecastIncomplete || later.hasChanges());
+                stage.boundaries().firstEntry().getValue(),
+                plan.steps().subList(exactStepCount, plan.steps().size()));
     }
 
     /** Plans the steps. The plan does not repeat the steps of earlier stages, but continues their indexes. */
@@ -516,7 +508,7 @@ public final class Planner {
                                 ? plan
                                 : plan.withNote(note).withTriggers(causes));
                 boolean isUnknown = Forecast.isUnknownChange(step);
-                isForecastIncomplete |= isUnknown;
+
                 states.put(
                         host, isUnknown || changesHost(plans.get(host)) ? before.withUnpredictableChanges() : before);
             }
@@ -563,7 +555,7 @@ public final class Planner {
             when stage.judgedSteps().contains(step.index()) || stage.isForecast(position) -> {
                 var reason = concealment.applyTo(causes.getFirst()).summary();
                 currentFailures.put(host, reason);
-                isForecastIncomplete |= stage.isForecast(position);
+
                 var note = (stage.isForecast(position) ? "cannot be planned before the run: " : "fails: ") + reason;
                 plans.put(host, new HostPlan(List.of(), List.of(note), List.of()));
                 yield false;
@@ -632,8 +624,11 @@ public final class Planner {
         return visible;
     }
 
-    private static Set<StepExecutionRole> collectExecutionRoles(Set<StepExecutionRole> scheduledRoles, Step step) {
+    private Set<StepExecutionRole> collectExecutionRoles(Set<StepExecutionRole> scheduledRoles, Step step) {
         var roles = new HashSet<>(scheduledRoles);
+        if (Forecast.isUnknownChange(step) || (stage.isForecast(position) && !currentFailures.isEmpty())) {
+            roles.add(PlanForecast.UNKNOWN);
+        }
         if (step.onFailure() == Step.FailurePolicy.CONTINUE) {
             roles.add(StepExecutionRole.CONTINUES_AFTER_FAILURE);
         }

@@ -7,6 +7,7 @@ import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.formats.text.OutputStyle;
 import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.PlanForecast;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.engine.runtime.plan.SerialOrigin;
 import dev.runbook.engine.runtime.plan.UnifiedDiff;
@@ -79,6 +80,7 @@ public record PlanSummaryFormatter(OutputStyle style) {
                     && executions.stream()
                             .noneMatch(step -> step.commits()
                                     || step.isCheckpoint()
+                                    || step.roles().contains(PlanForecast.UNKNOWN)
                                     || step.question().isPresent()
                                     || step.roles().contains(StepExecutionRole.READ_ONLY));
         }

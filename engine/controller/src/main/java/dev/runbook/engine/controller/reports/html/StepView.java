@@ -7,6 +7,7 @@ import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.formats.text.CountFormatter;
 import dev.runbook.engine.runtime.journal.RunPlan;
 import dev.runbook.engine.runtime.journal.StepVerdict;
+import dev.runbook.engine.runtime.plan.PlanForecast;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -65,6 +66,9 @@ record StepView(
         var summary = planOnly
                 ? formatActionCount(records)
                 : state.map(ActionState::label).orElse(reached ? "nothing to do" : "not reached");
+        if (step.roles().contains(PlanForecast.UNKNOWN)) {
+            summary = "known during the run";
+        }
         return new StepView(
                 step.index() + 1,
                 step,

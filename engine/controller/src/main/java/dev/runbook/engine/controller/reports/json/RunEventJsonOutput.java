@@ -51,7 +51,7 @@ public sealed interface RunEventJsonOutput extends JsonOutputRecord {
             implements RunEventJsonOutput {}
 
     @Doc(
-            "The result of a task on a host, after keywords such as `failed_when`. It overrides the results of the actions.")
+            "The result of a task on a host, after its conditions and its handling of failures. It overrides the results of the actions.")
     record TaskVerdict(
             @Doc("The step number, starting at 1.") int step,
             String host,

@@ -59,7 +59,9 @@ public final class MarkdownSummary {
             findings.plan().ifPresent(this::appendPlanNotes);
         }
         appendSteps();
-        findings.plan().map(Plan::withForecastSteps).ifPresent(this::appendActions);
+        findings.plan()
+                .map(plan -> findings.events().isEmpty() ? plan.withForecastSteps() : plan)
+                .ifPresent(this::appendActions);
         return text.toString();
     }
 
@@ -194,7 +196,8 @@ public final class MarkdownSummary {
 
     private void appendActions(Plan plan) {
         appendLine("");
-        appendLine("<details><summary>All actions</summary>");
+        appendLine("<details><summary>"
+                + (plan.forecast().isPresent() ? "The actions of the first stage" : "All actions") + "</summary>");
         appendLine("");
         for (var step : plan.steps()) {
             if (text.length() > MAX_LENGTH) {

@@ -15,6 +15,7 @@ import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
 import dev.runbook.api.step.StepType;
+import dev.runbook.engine.language.playbooks.Playbooks;
 import dev.runbook.engine.runtime.plan.PlanRule;
 import dev.runbook.engine.runtime.plan.PlannedStep;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
@@ -50,6 +51,8 @@ public final class SystemStepRule implements PlanRule {
             case FileStep _ -> mayRemoveOrLink(parameters.field("state"));
             case CommitStep _ -> true;
             case ControlPlaneStep<?> _ -> false;
+            // The command of an Ansible task cannot declare a restart.
+            case StepType<?> _ when Playbooks.isCommandTask(type) -> false;
             case StepType<?> _ ->
                 switch (type.declarePreAndPostconditions(parameters).nature()) {
                     case OBSERVES, CHECKS -> false;

@@ -1,0 +1,216 @@
+package dev.runbook.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ClusterShell;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.LocalHostInventory;
+import dev.runbook.cli.testing.OperatorShell;
+import dev.runbook.engine.controller.reports.json.LineSchema;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Plans, applies and resumes playbooks with several stages through the command line, on one local host. */
+@ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
+class StagedRunTest {
+    /** The number of the journal record of the second stage, if the first stage has one action. */
+    private static final int SECOND_STAGE_RECORD = 6;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void createHost() throws IOException {
+        LocalHostInventory.create(directory);
+    }
+
+    @Test
+    void showsForecastAndRunsNothingWithoutConfirmation() throws IOException {
+        writeTasks("""
+    - {name: Read the time, shell: date | tee /var/lib/ran, register: now, changed_when: false}
+    - {name: Write the time, copy: {dest: /var/lib/time, content: "{{ now.stdout }}"}}
+    - {name: Write a constant, copy: {dest: /var/lib/constant, content: known text, mode: "0644"}}
+    """);
+
+        assertThat(runPlaybook("plan", "--detailed-exitcode")
+                        .expect(ExitCode.CHANGES)
+                        .stdout())
+                .containsSubsequence(
+                        "1. Read the time", "Forecast", "2. Write the time", "known during the run", "+ known text");
+        assertThat(runPlaybook("apply").expect(ExitCode.BAD_INPUT).stderr()).contains("Nothing was changed");
+        assertThat(runPlaybook("plan", "-o", path("saved"))
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains("cannot save the plan", "Write the time");
+        assertThat(runPlaybook("prove").expect(ExitCode.BAD_INPUT).stderr()).contains("more than one stage");
+        assertThat(runPlaybook("apply", "--simulate", "-y")
+                        .expect(ExitCode.DONE)
+                        .stdout())
+                .contains("/3] Write a constant");
+
+        assertThat(directory.resolve("saved")).doesNotExist();
+        assertThat(directory.resolve("disk")).isEmptyDirectory();
+    }
+
+    @Test
+    void reportsHandledFailuresAndLaterDiffsButNoPrivateFile() throws IOException {
+        writeTasks("""
+    - {copy: {dest: /var/lib/hidden, content: "zq-earlier\\n", mode: "0644"}, diff: false}
+    - {name: Ignored, command: "false", ignore_errors: true}
+    - {name: Not planned, lineinfile: {path: /var/lib/missing, line: x}, ignore_errors: true, register: edit}
+    - {name: Accepted, command: "false", failed_when: false}
+    - lineinfile: {path: /var/lib/hidden, line: more}
+    - copy: {dest: /var/lib/out, content: "edit failed {{ edit.failed }}", mode: "0644"}
+    """);
+
+        var result = runPlaybook("apply", "-y", "--html", path("run.html"), "--junit", path("junit.xml"))
+                .expect(ExitCode.DONE);
+
+        assertThat(result.stdout())
+                .contains("(Ignored) has not succeeded", "(Not planned) has not succeeded", "0 failed")
+                .doesNotContain("(Accepted) has not succeeded", "zq-earlier");
+        assertThat(directory.resolve("run.html"))
+                .content()
+                .contains("failure handled", "edit failed True")
+                .doesNotContain("zq-earlier");
+        assertThat(directory.resolve("junit.xml"))
+                .content()
+                .contains("4. Accepted")
+                .doesNotContain("<failure");
+    }
+
+    @Test
+    void runsAlwaysAndRollsBackIfLaterStageCannotBePlanned() throws IOException {
+        writeTasks("""
+    - copy: {dest: /var/lib/first, content: x}
+    - block:
+        - {command: echo missing, register: name, changed_when: false}
+        - lineinfile: {path: "/var/lib/{{ name.stdout }}", line: x}
+      always:
+        - shell: echo {{ name.stdout }} >/var/lib/cleaned
+    """);
+
+        var output = runPlaybook("apply", "-y", "--json")
+                .expect(ExitCode.ROLLED_BACK)
+                .stdout();
+
+        output.lines().forEach(LineSchema::assertMatchesSchema);
+        assertThat(output).containsSubsequence("\"forecast\"", "task-failed", "/var/lib/missing", "\"cleanup\"");
+        assertThat(directory.resolve("disk/cleaned")).hasContent("missing");
+        assertThat(directory.resolve("disk/first")).doesNotExist();
+    }
+
+    @Test
+    void resumesOnlyWithSameSourcesAndKeepsHiddenResultInOneFile() throws IOException {
+        var run = killAfterHiddenResult();
+        var results = directory.resolve("state/runs/" + run + "/results");
+        assertThat(findFilesWithSecret())
+                .containsExactly(directory.relativize(results).toString());
+        assertThat(Files.getPosixFilePermissions(results)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+
+        for (var source : List.of("later.yml", "later.j2", "extra.yml", "group_vars/all.yml")) {
+            var original = Files.readString(directory.resolve(source));
+            write(source, original.replace("old", "new"));
+            assertThat(run("resume", run, "-y").expect(ExitCode.BAD_INPUT).stderr())
+                    .contains(
+                            source.startsWith("group_vars") ? "inventory differ" : source + " has changed",
+                            "runbook rollback " + run);
+            write(source, original);
+        }
+        assertThat(directory.resolve("disk/used")).doesNotExist();
+
+        var resumed = run("resume", run, "-y", "--json").expect(ExitCode.DONE);
+
+        assertThat(resumed.toString()).doesNotContainIgnoringCase("zq-42");
+        assertThat(directory.resolve("disk/used")).hasContent("ZQ-42");
+        assertThat(directory.resolve("disk/old")).hasContent("old old old");
+        assertThat(directory.resolve("disk/count")).hasContent("once");
+        assertThat(findFilesWithSecret()).isEmpty();
+    }
+
+    @Test
+    void suggestsRollbackIfResultsAreDamagedOrElsewhere() throws IOException {
+        var run = killAfterHiddenResult();
+        var results = directory.resolve("state/runs/" + run + "/results");
+        Files.writeString(results, Files.readString(results).replace("zq-42", "zq-43"));
+
+        assertThat(run("resume", run, "-y").expect(ExitCode.BAD_INPUT).stderr()).contains("is damaged");
+        var refused = run("resume", run, "-y", "--from-node", "a", "-i", path("inventory.yml"))
+                .expect(ExitCode.BAD_INPUT);
+        assertThat(results).exists();
+        new OperatorShell(directory).follow(refused, "runbook rollback");
+
+        assertThat(results).doesNotExist();
+        assertThat(directory.resolve("disk/used")).doesNotExist();
+    }
+
+    private String killAfterHiddenResult() throws IOException {
+        writeTasks("""
+    - {shell: "echo once >>/var/lib/count; echo zq-$((6 * 7))", register: token, no_log: true, vars: {runbook_undo: "true"}}
+    - {shell: "echo {{ token.stdout | upper }} | tee /var/lib/used", register: used, vars: {runbook_undo: "true"}}
+    - {include_tasks: later.yml, when: used.rc == 0}
+    """);
+        write("later.yml", "- template: {src: later.j2, dest: /var/lib/old}");
+        write("later.j2", "old {{ extra }} {{ shared }}");
+        write("extra.yml", "extra: old");
+        Files.createDirectory(directory.resolve("group_vars"));
+        write("group_vars/all.yml", "shared: old");
+        var killed = new CliRunner(directory.resolve("state"))
+                .runAndKillAfter(
+                        SECOND_STAGE_RECORD,
+                        List.of(
+                                "apply",
+                                path("site.yml"),
+                                "-i",
+                                path("inventory.yml"),
+                                "-e",
+                                "@" + path("extra.yml"),
+                                "-y",
+                                "--json"));
+        assertThat(killed.stdout().lines().toList().getLast()).as("%s", killed).contains("stage-planned");
+        return killed.runId();
+    }
+
+    private List<String> findFilesWithSecret() throws IOException {
+        return new ClusterShell(directory, Map.of())
+                .run("grep -rli zq-42 state disk/runbook || test $? = 1")
+                .lines()
+                .toList();
+    }
+
+    private void writeTasks(String tasks) throws IOException {
+        write("site.yml", "- hosts: all\n  tasks:\n" + tasks.indent(4));
+    }
+
+    private void write(String name, String text) throws IOException {
+        Files.writeString(directory.resolve(name), text);
+    }
+
+    private String path(String name) {
+        return directory.resolve(name).toString();
+    }
+
+    private CliResult runPlaybook(String command, String... options) {
+        var arguments = new ArrayList<>(List.of(command, path("site.yml"), "-i", path("inventory.yml")));
+        arguments.addAll(List.of(options));
+        return run(arguments.toArray(String[]::new));
+    }
+
+    private CliResult run(String... arguments) {
+        return CliRunner.resident(directory.resolve("state")).run(arguments);
+    }
+}
