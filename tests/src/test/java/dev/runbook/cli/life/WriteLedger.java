@@ -36,7 +36,11 @@ final class WriteLedger {
     /** The acknowledged writes that a restore has discarded on purpose. */
     private final Set<Long> discarded = new TreeSet<>();
 
-    /** Starts a client that calls the shell function {@code put} with increasing numbers. */
+    /**
+     * Starts a client that writes to one of the {@code servers} until a write fails, and then to the next. The shell function
+     * {@code request} prints the options of curl for a server and a number. One curl sends many requests, because its
+     * start and its TLS handshake cost far more than a write.
+     */
     private WriteLedger(TestClusterNode host, String prefix, String definitions) {
         this.host = host;
         this.prefix = prefix;
@@ -44,11 +48,29 @@ final class WriteLedger {
                 cat >/run/ledger <<'END'
                 %1$s
                 n=0
-                while sleep 0.3; do
-                    n=$((n + 1))
-                    if response=$(put "$n"); then
-                        echo "$n $(echo "$response" | sed -n 's/.*"cluster_id":"\\([0-9]*\\)".*/\\1/p')" >>%2$s
-                    fi
+                write_batch() {
+                    first=$((n + 1)) n=$((n + $2))
+                    for number in $(seq $first $n); do
+                        [ "$number" = $first ] || echo next
+                        request "$1" "$number"
+                        printf '%%s\\n' silent fail no-buffer 'max-time 5'
+                        printf '%%s\\n' "write-out \\"%%{stderr}\\\\nended %%{exitcode} $number\\\\n\\""
+                    done | curl --rate 3/s --fail-early -K - 2>&1 | {
+                        cluster=
+                        while read -r line; do
+                            case $line in
+                                'ended 0 '*) echo "${line##* } $cluster" >>%2$s ;;
+                                ended*) exit 1 ;;
+                                *'"cluster_id":"'*) cluster=${line#*'"cluster_id":"'}; cluster=${cluster%%%%'"'*} ;;
+                            esac
+                        done
+                    }
+                }
+                while :; do
+                    for server in $servers; do
+                        size=1
+                        while sleep 0.3; write_batch "$server" $size; do size=20; done
+                    done
                 done
                 END
                 : >%2$s
@@ -66,17 +88,17 @@ final class WriteLedger {
                 hosts.getFirst(), PREFIX, """
                 cd /etc/etcd/pki
                 key() { printf '"key":"%%s"' "$(printf %%s "$1" | base64)"; }
-                put() {
-                    value='"value":"'$(printf "value-$1." | base64)'"'
-                    request='{"success":[
-                        {"requestPut":{'$(key "%1$s$1"),$value'}},
-                        {"requestPut":{'$(key %2$s),$value'}},
-                        {"requestPut":{'$(key "%3$s$1"),$value'}},
-                        {"requestDeleteRange":{'$(key "%3$s$(($1 - 1))")'}}]}'
-                    for member in %4$s; do
-                        curl -sf -m 5 --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key \\
-                            -d "$request" "https://$member:2379/v3/kv/txn" && return
-                    done
+                servers='%4$s'
+                overwritten=$(key %2$s)
+                request() {
+                    value='"value":"'$(printf "value-$2." | base64)'"'
+                    printf %%s 'data {"success":[' \\
+                        '{"requestPut":{'$(key "%1$s$2"),$value'}},' \\
+                        '{"requestPut":{'$overwritten,$value'}},' \\
+                        '{"requestPut":{'$(key "%3$s$2"),$value'}},' \\
+                        '{"requestDeleteRange":{'$(key "%3$s$(($2 - 1))")'}}]}'
+                    printf '%%s\\n' '' "url https://$1:2379/v3/kv/txn" \\
+                        'cacert ca.crt' 'cert healthcheck-client.crt' 'key healthcheck-client.key'
                 }
                 """.formatted(PREFIX, OVERWRITTEN_KEY, TEMPORARY_PREFIX, addresses));
     }
@@ -88,12 +110,11 @@ final class WriteLedger {
         return new WriteLedger(
                 hosts.getFirst(), "/registry/configmaps/default/" + name, """
                 sed -n 's/^ *client-.*-data: //p' /etc/kubernetes/admin.conf | base64 -d >/run/ledger.pem
-                put() {
-                    for server in %s; do
-                        curl -skf -m 5 -o /dev/null --cert /run/ledger.pem \\
-                            --json "{\\"metadata\\":{\\"name\\":\\"%s$1\\"},\\"data\\":{\\"n\\":\\"value-$1.\\"}}" \\
-                            "https://$server:6443/api/v1/namespaces/default/configmaps" && return
-                    done
+                servers='%s'
+                request() {
+                    printf '%%s\\n' "url https://$1:6443/api/v1/namespaces/default/configmaps" \\
+                        insecure 'cert /run/ledger.pem' 'output /dev/null' \\
+                        'json {"metadata":{"name":"%s'$2'"},"data":{"n":"value-'$2'."}}'
                 }
                 """.formatted(addresses, name));
     }
