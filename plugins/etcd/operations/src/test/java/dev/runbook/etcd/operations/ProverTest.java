@@ -22,8 +22,9 @@ class ProverTest {
     @TempDir
     private Path directory;
 
+    /** {@code CiDocTest} proves the restore of a stacked cluster, with the command line. */
     @ParameterizedTest
-    @CsvSource({"restore.yml, stacked", "restore.yml, external", "backup.yml, stacked"})
+    @CsvSource({"restore.yml, external", "backup.yml, stacked"})
     void satisfiesInvariantsForBundledRunbooks(String runbook, String layout) throws IOException {
         var plans =
                 new SamplePlans(directory, layout.equals("external") ? SampleFacts.external() : SampleFacts.stacked());
