@@ -69,6 +69,6 @@ record ExampleRunner(ControlPlane cluster, Path directory) {
     }
 
     CliRunner createCli() {
-        return new CliRunner(directory.resolve("state"));
+        return CliRunner.resident(directory.resolve("state"));
     }
 }

@@ -52,6 +52,7 @@ class PointInTimeExternalTest {
         var first = fleet.nodes().getFirst();
         cluster.awaitHealthy();
         var shell = new OperatorShell(directory);
+        shell.expectLargeTransfers();
         shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
         fleet.putKey("point/in-backup", "value");
         shell.writeFile(

@@ -47,6 +47,7 @@ class PointInTimeStackedTest {
         var fleet = cluster.fleet();
         cluster.awaitHealthy();
         var shell = new OperatorShell(directory);
+        shell.expectLargeTransfers();
         shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
         shell.export("KUBECONFIG", directory.resolve("missing"));
         shell.export("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=" + directory);
@@ -94,6 +95,7 @@ class PointInTimeStackedTest {
         var first = fleet.nodes().getFirst();
         cluster.awaitHealthy();
         var shell = new OperatorShell(directory);
+        shell.expectLargeTransfers();
         shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
         shell.export("KUBECONFIG", fleet.directory().resolve("admin.conf"));
         shell.export(
@@ -184,6 +186,7 @@ class PointInTimeStackedTest {
         var cluster = ControlPlanes.stacked();
         cluster.awaitHealthy();
         var shell = new OperatorShell(directory);
+        shell.expectLargeTransfers();
         shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
         shell.export("KUBECONFIG", cluster.fleet().directory().resolve("admin.conf"));
         Files.writeString(directory.resolve("app.yml"), """

@@ -173,6 +173,9 @@ public record CliRunner(Path state, boolean isResident) {
 
     private CliProcess start(Class<?> main, List<String> arguments, Consumer<ProcessBuilder> customizer) {
         var command = buildJavaCommand();
+        if (arguments.contains("prove")) {
+            command.add(PackagedCli.OPTIMIZING_COMPILER);
+        }
         command.add(main.getName());
         command.addAll(arguments);
         var builder = new ProcessBuilder(command);

@@ -33,7 +33,9 @@ public final class OperatorShell {
         var launcher = Files.createDirectories(directory.resolve("bin")).resolve("runbook");
         var java = PackagedCli.command();
         Files.writeString(
-                launcher, "#!/bin/sh\nexec '%s' %s \"$@\"\n".formatted(String.join("' '", java), Main.class.getName()));
+                launcher,
+                "#!/bin/sh\nexec '%s' ${JAVA_OPTION-} %s \"$@\"\n"
+                        .formatted(String.join("' '", java), Main.class.getName()));
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
         export("PATH", launcher.getParent() + ":" + System.getenv("PATH"));
         export("RUNBOOK_HOME", CliRunner.home());
@@ -48,6 +50,11 @@ public final class OperatorShell {
 
     public void export(String variable, Object value) {
         environment.put(variable, value.toString());
+    }
+
+    /** Prepares for commands that transfer hundreds of MB, which are several times slower with the default options. */
+    public void expectLargeTransfers() {
+        export("JAVA_OPTION", PackagedCli.OPTIMIZING_COMPILER);
     }
 
     public void writeFile(String name, String content) throws IOException {

@@ -23,6 +23,9 @@ final class PackagedCli {
     private static final List<String> OPTIONS =
             List.of("@" + CliRunner.home().resolve("src/dist/java.options"), "-XX:TieredStopAtLevel=1");
 
+    /** The option for a process that runs long enough for the optimizing compiler to pay off. */
+    static final String OPTIMIZING_COMPILER = "-XX:TieredStopAtLevel=4";
+
     /** Matches the libraries that only tests use. */
     private static final Pattern TEST_LIBRARIES =
             Pattern.compile("(junit|archunit|assertj|byte-buddy|opentest4j|apiguardian|json-schema-validator|itu)-.*");

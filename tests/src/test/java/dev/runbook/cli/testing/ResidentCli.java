@@ -37,7 +37,8 @@ final class ResidentCli {
         var directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "resident-");
         errors = directory.resolve("stderr");
         var command = CliRunner.buildJavaCommand();
-        command.addAll(List.of("-XX:ReservedCodeCacheSize=128m", ResidentMain.class.getName(), directory.toString()));
+        // Without the optimizing compiler, encryption and hashing take two thirds of the CPU time of a long test.
+        command.addAll(List.of(PackagedCli.OPTIMIZING_COMPILER, ResidentMain.class.getName(), directory.toString()));
         var builder = new ProcessBuilder(command).redirectError(errors.toFile());
         // Child processes inherit these variables instead of those of a request.
         CliRunner.isolateEnvironment(builder.environment());
