@@ -41,6 +41,7 @@ class ServiceStepTest {
         """;
 
     private static final String NEW_CONFIGURATION = "- copy: {dest: /etc/app.conf, content: new}\n";
+    private static final String END_OF_STAGE = "- {command: echo, register: r, changed_when: r.rc != 0}\n";
     private static final String NEW_DROP_IN = """
         - file: {path: /etc/systemd/system/app.service.d, state: directory}
         - copy: {dest: /etc/systemd/system/app.service.d/new.conf, content: "[Service]\\nEnvironment=RELEASE=new\\n"}
@@ -82,6 +83,40 @@ class ServiceStepTest {
         var reverted = result.revert().call();
         assertThat(reverted.ending()).as(reverted.details()).isEqualTo(Ending.SUCCEEDED);
         assertThat(host.readState("app")).isEqualTo("active");
+    }
+
+    @Test
+    void givesServiceTheFilesOfAnEarlierStageBack() throws Exception {
+        var reloaded =
+                host.applyPlaybook(NEW_CONFIGURATION + END_OF_STAGE + "- service: {name: app, state: reloaded}\n");
+        assertThat(host.exec("cat /run/app.live")).as(reloaded.details()).isEqualTo("new old");
+        var reverted = reloaded.revert().call();
+        assertThat(host.exec("cat /run/app.live")).as(reverted.details()).isEqualTo("old old");
+
+        // The restart also fails in the first pass of the rollback, which ends before the invalid file.
+        var failed = host.applyPlaybook(NEW_DROP_IN + """
+    - copy: {dest: /etc/app.conf, content: invalid}
+    - block: [{service: {name: app, state: restarted}}]
+      always: [{command: rm /run/app.live}]
+    """);
+        assertThat(failed.ending()).as(failed.details()).isEqualTo(Ending.ROLLED_BACK);
+        assertThat(host.exec("cat /run/app.live")).isEqualTo("old old");
+    }
+
+    @Test
+    void doesNotRestartUnitThatTheUndoOfAnEarlierStageHasStoppedOrRemoved() throws Exception {
+        var start = "- {command: systemctl start app, vars: {runbook_undo: systemctl stop app}}\n";
+        var restart = END_OF_STAGE + "- service: {name: app, state: restarted}\n";
+        host.exec("systemctl stop app");
+        var failed = host.applyPlaybook(NEW_CONFIGURATION + start + restart + "- command: /bin/false\n");
+        assertThat(failed.ending()).as(failed.details()).isEqualTo(Ending.ROLLED_BACK);
+        assertThat(host.readState("app")).isEqualTo("inactive");
+
+        var reverted = host.applyPlaybook(NEW_UNIT + (start + restart).replace("app", "app-new"))
+                .revert()
+                .call();
+        assertThat(reverted.ending()).as(reverted.details()).isEqualTo(Ending.SUCCEEDED);
+        assertThat(host.readState("app-new")).isEqualTo("inactive");
     }
 
     @Test

@@ -93,8 +93,16 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
     }
 
     Result apply(String hosts, String steps, Recovery... recoveries) throws IOException, UsageException {
+        return applyFile("hosts: " + hosts + "\nsteps:\n" + steps, recoveries);
+    }
+
+    Result applyPlaybook(String tasks) throws IOException, UsageException {
+        return applyFile("- hosts: " + node.name() + "\n  gather_facts: false\n  tasks:\n" + tasks.indent(2));
+    }
+
+    private Result applyFile(String text, Recovery... recoveries) throws IOException, UsageException {
         var home = createHome();
-        var runbook = Files.writeString(home.resolve("change.yml"), "hosts: " + hosts + "\nsteps:\n" + steps);
+        var runbook = Files.writeString(home.resolve("change.yml"), text);
         var engine = new Engine(
                 RunStore.forDirectory(home.resolve("state")),
                 DefaultHostConnector.withDefaults(home),

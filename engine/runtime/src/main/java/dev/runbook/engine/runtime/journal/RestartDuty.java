@@ -79,8 +79,9 @@ public record RestartDuty(int step, String host, int position, List<Integer> ind
                                 .firstStep();
     }
 
+    /** Returns -1 for the final pass, which may follow a pass whose floor is the first step. */
     private static int findFloor(Optional<RollbackPass> pass) {
-        return pass.flatMap(RollbackPass::floor).orElse(0);
+        return pass.flatMap(RollbackPass::floor).orElse(-1);
     }
 
     /** Returns the restart step with the given status for all actions of this duty. */

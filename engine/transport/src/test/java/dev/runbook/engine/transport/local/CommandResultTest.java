@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeContract;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
+import dev.runbook.engine.transport.shell.script.ShellLibrary;
 import dev.runbook.engine.transport.shell.script.ShellSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -141,6 +143,13 @@ class CommandResultTest extends NodeContract {
                         .destroy())
                 .isTrue();
         assertThat(result.stderr()).isEqualTo("ä\nb");
+    }
+
+    @Test
+    void passesShellcheckOnTheSupervisor() {
+        var script = ShellScript.of(ShellLibrary.class, "supervisor.sh").readText();
+        assertThat(run(command(Duration.ofMinutes(2), "sh", "-c", "printf %s \"$0\" | shellcheck -", script)))
+                .isEqualTo(new CommandResult(0, "", "", false));
     }
 
     @Test

@@ -44,9 +44,7 @@ final class CommandScriptRenderer {
                 options.okCodes().stream().map(String::valueOf).collect(Collectors.joining(" ")),
                 options.retry().isPresent() ? "retried" : "",
                 options.discardsOutput() ? "d" : mask,
-                options.environment().isEmpty()
-                        ? ""
-                        : ShellQuoter.quote("export " + renderEnvironment(options.environment(), secrets)),
+                renderEnvironment(options.environment(), secrets),
                 options.request().isPresent() ? "request" : "command",
                 ShellQuoter.quote(input) + " " + ShellQuoter.quoteAll(argv)));
         words.addAll(call);

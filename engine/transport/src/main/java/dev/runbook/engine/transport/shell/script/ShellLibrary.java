@@ -53,21 +53,24 @@ public final class ShellLibrary {
     /** Returns the initialization script for a new shell. */
     public static String buildInitScript(ShellSettings settings) {
         var tools = String.join(":", settings.toolDirectories());
-        return FUNCTIONS
-                + "\nrb_root=" + ShellQuoter.quote(settings.runDirectory())
-                + "\nrb_output_limit=" + CommandResult.MAX_STDOUT_BYTES
-                + "\n# shellcheck disable=SC2016\nrb_supervisor=" + ShellQuoter.quote(SUPERVISOR)
-                + "\nrb_config_paths=" + quoteAsLines(ConfigurationConventions::configurationPaths)
-                + "\nrb_service_names=" + quoteAsLines(ConfigurationConventions::serviceNames)
-                + (tools.isEmpty() ? "" : "\nPATH=" + ShellQuoter.quote(tools) + ":$PATH")
-                + "\n" + START;
+        return String.join(
+                "\n",
+                FUNCTIONS,
+                "rb_root=" + ShellQuoter.quote(settings.runDirectory()),
+                "rb_output_limit=" + CommandResult.MAX_STDOUT_BYTES,
+                "# shellcheck disable=SC2016",
+                "rb_supervisor=" + ShellQuoter.quote(SUPERVISOR),
+                "rb_config_paths=" + quoteAsLines(ConfigurationConventions::configurationPaths),
+                "rb_service_names=" + quoteAsLines(ConfigurationConventions::serviceNames),
+                tools.isEmpty() ? "" : "PATH=" + ShellQuoter.quote(tools) + ":$PATH",
+                START);
     }
 
     /** Returns a line that tells a shell under sudo how to give a command of the login user the PATH and the umask of the login. */
     public static String renderLoginSetup(String path, String umask) {
         var setup = "PATH=" + ShellQuoter.quote(path) + "; umask " + ShellQuoter.quote(umask)
                 + "; unset SUDO_USER SUDO_UID SUDO_GID SUDO_HOME SUDO_COMMAND;";
-        return "rb_login_setup=" + ShellQuoter.quote(ShellQuoter.quote(setup)) + "\n";
+        return "rb_login_setup=" + ShellQuoter.quote(setup) + "\n";
     }
 
     private static String quoteAsLines(Function<ConfigurationConventions, List<String>> values) {

@@ -2,8 +2,8 @@
 # result. A result consists of the files program-NUMBER.log, .out and .err, which are open as descriptors 6, 7 and 8.
 
 # Sets the options of one command. "words" are the quoted arguments of rb_supervise, from the input onwards. The mask is
-# a sed script for the output, or "concealed" for output that must not stay on the host. The environment is a quoted
-# `export` command.
+# a sed script for the output, or "concealed" for output that must not stay on the host. The environment is a list of
+# quoted assignments.
 rb_with_options() { # user ok-codes retried mask environment request|command words function argument...
     rb_command_user=$1
     rb_ok_codes=$2
@@ -47,11 +47,10 @@ rb_start_with_options() {
 
 # As in Ansible, a command gets the umask and the locale of the login, and no trace of sudo if it runs as the login user.
 rb_print_supervisor() {
-    rb_setup="umask $rb_umask; unset LC_ALL;"
-    case ${rb_login_locale:-} in '' | *[!A-Za-z0-9_.@-]*) ;; *) rb_setup="$rb_setup export LC_ALL=$rb_login_locale;" ;; esac
-    rb_setup="'$rb_setup'"
-    if [ "$rb_command_user" = "${SUDO_USER:--}" ]; then rb_setup=$rb_setup${rb_login_setup:-}; fi
-    printf '%s\n' "$rb_supervisor" "rb_supervise $rb_output_limit $rb_setup$rb_environment $rb_command_words"
+    printf '%s\n' "$rb_supervisor" 'rb_set_environment() {' "umask $rb_umask" 'unset LC_ALL'
+    case ${rb_login_locale:-} in '' | *[!A-Za-z0-9_.@-]*) ;; *) printf '%s\n' "export LC_ALL=$rb_login_locale" ;; esac
+    if [ "$rb_command_user" = "${SUDO_USER:--}" ]; then printf '%s\n' "${rb_login_setup:-}"; fi
+    printf '%s\n' "${rb_environment:+export }$rb_environment" '}' "rb_supervise $rb_output_limit $rb_command_words"
 }
 
 # Reads the log of supervisor.sh, and the line "result" that rb_evaluate_result adds to it.

@@ -6,9 +6,9 @@
 set -eu
 
 # The command writes to pipes, because `>/dev/stderr` would truncate a file.
-rb_supervise() { # maximum-bytes environment input command...
-    rb_limit=$1 rb_environment=$2 rb_input=$3
-    shift 3
+rb_supervise() { # maximum-bytes input command...
+    rb_limit=$1 rb_input=$2
+    shift 2
     # This shell must outlive a command that handles a signal slowly, or timeout would not wait for that command.
     trap : HUP INT TERM
     echo begun >&2
@@ -31,8 +31,8 @@ rb_run_and_log_status() { # command...
 }
 
 rb_become_command() { # command...
-    # bash warns about a locale that the host lacks.
-    eval "$rb_environment" 2>/dev/null
+    # rb_print_supervisor defines this function. bash warns about a locale that the host lacks.
+    rb_set_environment 2>/dev/null
     rb_require_executable "$1"
     exec "$@" 2>&5 5>&- 7>&- 8>&-
 }

@@ -1,0 +1,162 @@
+package dev.runbook.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.controller.PreviousRun;
+import dev.runbook.engine.controller.ProgressTracker;
+import dev.runbook.engine.controller.RecoveryListener;
+import dev.runbook.engine.controller.RecoveryRequest;
+import dev.runbook.engine.controller.RunListener;
+import dev.runbook.engine.controller.RunStore;
+import dev.runbook.engine.controller.TakeoverResult;
+import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.formats.text.Secrets;
+import dev.runbook.engine.runtime.execute.RunCancellationSignal;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.journal.RunEvent;
+import dev.runbook.engine.transport.NodeSet;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the rollback of a reload whose files an earlier stage has changed. Each reload logs the two files that it reads. */
+@Tag("slow")
+class RestartAcrossStagesTest extends LocalShellsTestBase {
+    private static final String FIRST = "{copy: {dest: DIR/first, content: new}}";
+    private static final String SECOND = "{copy: {dest: DIR/second, content: new}}";
+    private static final String END_OF_STAGE = "{command: echo, register: r, changed_when: r.rc != 0}";
+    private static final String RELOAD =
+            "{shell: 'paste -d / DIR/first DIR/second >>DIR/log', vars: {runbook_undo: repeat}}";
+    private static final String ALWAYS = "{shell: echo always >>DIR/log}";
+    private static final String FAIL = "{command: /bin/false}";
+
+    @BeforeEach
+    void writeFiles() throws Exception {
+        Files.writeString(directory.resolve("first"), "old");
+        Files.writeString(directory.resolve("second"), "old");
+    }
+
+    private static String play(String... tasks) {
+        return "- {hosts: a, gather_facts: false, tasks: " + List.of(tasks) + "}";
+    }
+
+    private static String block(List<String> tasks, String always) {
+        return "{block: " + tasks + ", always: [" + always + "]}";
+    }
+
+    private List<String> readLog() throws Exception {
+        return Files.readAllLines(directory.resolve("log"));
+    }
+
+    private void rollBack(String... tasks) throws Exception {
+        assertThat(apply(play(tasks)).outcome()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
+    }
+
+    @Test
+    void reloadsOnceAfterTheFilesOfAllStagesAreBack() throws Exception {
+        rollBack(FIRST, END_OF_STAGE, SECOND, RELOAD, FAIL);
+
+        assertThat(readLog()).containsExactly("new/new", "old/old");
+    }
+
+    @Test
+    void reloadsBeforeRemovingFileThatTheCommandNeeds() throws Exception {
+        Files.delete(directory.resolve("first"));
+        rollBack(FIRST, SECOND, END_OF_STAGE, RELOAD, FAIL);
+
+        assertThat(readLog()).containsExactly("new/new", "new/old");
+    }
+
+    @Test
+    void reloadsInEachPass() throws Exception {
+        rollBack(FIRST, block(List.of(SECOND, RELOAD, FAIL), ALWAYS));
+
+        assertThat(readLog()).containsExactly("new/new", "new/old", "always", "old/old");
+    }
+
+    @Test
+    void repeatsReloadOfAlwaysOnlyIfMoreFilesAreRestored() throws Exception {
+        rollBack(block(List.of(SECOND, FAIL), RELOAD));
+        assertThat(readLog()).containsExactly("old/old");
+
+        rollBack(FIRST, block(List.of(SECOND, FAIL), RELOAD));
+        assertThat(readLog()).containsExactly("old/old", "new/old", "old/old");
+    }
+
+    @Test
+    void reloadsWhereCommandStopsTheRollbackAndAgainInTheRevert() throws Exception {
+        var result = apply(play(FIRST, "{command: echo}", SECOND, END_OF_STAGE, RELOAD, FAIL));
+        assertThat(readLog()).containsExactly("new/new", "new/old");
+
+        revert(result.run(), Optional.empty());
+        assertThat(readLog()).containsExactly("new/new", "new/old", "old/old");
+    }
+
+    /** The host's journal already has a successful reload, from the first pass. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reloadsAfterStopBetweenTheLastFileAndTheReload(boolean isTakeover) throws Exception {
+        String id;
+        try (var plan = prepare(play(FIRST, block(List.of(SECOND, RELOAD, FAIL), ALWAYS)))) {
+            id = engine.apply(plan, new StopAfterUndoOfFirstStep()).run();
+        }
+        assertThat(directory.resolve("first")).hasContent("old");
+        assertThat(readLog()).endsWith("always");
+
+        var run = isTakeover ? takeOver(id) : engine.findRun(id);
+        try (var nodes = engine.connect(run, createRequest(), problems::addAll).orElseThrow()) {
+            assertThat(engine.rollBack(run, nodes, List.of(), listener).outcome())
+                    .isInstanceOf(RunOutcome.RolledBackOutcome.class);
+        }
+        assertThat(readLog()).containsExactly("new/new", "new/old", "always", "old/old");
+    }
+
+    private PreviousRun takeOver(String id) throws Exception {
+        engine = new Engine(RunStore.forDirectory(directory.resolve("other")), engine.connector(), engine.clock());
+        var request = new RecoveryRequest(
+                RecoveryRequest.Purpose.ROLLBACK,
+                id,
+                createRequest(),
+                Secrets.NONE,
+                Optional.of("a"),
+                Optional.empty(),
+                false,
+                List.of());
+        var result = engine.takeOver(request, new RecoveryListener() {
+            @Override
+            public void onProblems(List<Problem> found) {
+                assertThat(found).noneMatch(Problem::isError);
+            }
+
+            @Override
+            public boolean confirm(String question) {
+                return true;
+            }
+        });
+        return ((TakeoverResult.AvailableRun) result).run();
+    }
+
+    private static final class StopAfterUndoOfFirstStep implements RunListener {
+        private Runnable stop = () -> {};
+
+        @Override
+        public ProgressTracker onRunStarted(NodeSet fleet, RunCancellationSignal interrupt) {
+            stop = () -> interrupt.requestStop(RunCancellationSignal.CancellationMode.STOP_NOW);
+            return ProgressTracker.NONE;
+        }
+
+        @Override
+        public void accept(RunEvent event) {
+            if (event instanceof RunEvent.UndoEnded ended && ended.step() == 0) {
+                stop.run();
+            }
+        }
+    }
+}
