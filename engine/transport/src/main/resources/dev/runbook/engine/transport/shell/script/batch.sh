@@ -222,10 +222,15 @@ rb_run_query() { # index function argument...
         )
         rb_status=$?
     fi
-    # The next batch must search for the end of the journal if a query may have moved it or a result awaits its record.
-    case $rb_query/$rb_status/$rb_pending in
-        rb_append_run_file/0/*) ;;
-        rb_append_note/0/) rb_position=$((${rb_position:-0} + 1)) ;;
+    # The next batch must search for the end of the journal if a query may have moved it. That search also writes the
+    # result that awaits its record. One note does not cause it, because the action that follows the note does the same.
+    case $rb_query/$rb_status in
+        rb_append_run_file/0) ;;
+        rb_append_note/0)
+            rb_position=$((${rb_position:-0} + 1))
+            [ "$rb_pending" != "${rb_pending_at_note:--}" ] || rb_positioned_run=
+            rb_pending_at_note=$rb_pending
+            ;;
         *) rb_positioned_run= ;;
     esac
     rb_print_end_marks
