@@ -2,20 +2,29 @@ package dev.runbook.engine.controller;
 
 import dev.runbook.engine.formats.io.DurableFile;
 import dev.runbook.engine.formats.io.OwnerOnly;
+import java.io.BufferedInputStream;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -31,6 +40,9 @@ final class ResultsFile implements AutoCloseable {
     private static final class Json {
         static final JsonMapper MAPPER = JsonMapper.builder()
                 .enable(DeserializationFeature.USE_LONG_FOR_INTS)
+                .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+                .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
                 .build();
     }
 
@@ -48,30 +60,32 @@ final class ResultsFile implements AutoCloseable {
     /** Opens the file of an earlier process. A damaged line and all lines after it are ignored. */
     static ResultsFile open(Path path) throws IOException {
         var results = new ResultsFile();
-        try (var lines = Files.newBufferedReader(path, StandardCharsets.ISO_8859_1)) {
-            long size = Files.size(path);
-            for (var line = lines.readLine(); line != null; line = lines.readLine()) {
-                long end = results.offsets.getLast() + line.length() + 1;
-                if (end > size || !isIntact(line)) {
-                    break;
-                }
-                results.offsets.add(end);
+        try (var in = new BufferedInputStream(Files.newInputStream(path))) {
+            for (long length = skipIntactLine(in); length > 0; length = skipIntactLine(in)) {
+                results.offsets.add(results.offsets.getLast() + length);
             }
         }
         results.file = new RandomAccessFile(path.toFile(), "rw");
         return results;
     }
 
-    private static boolean isIntact(String line) {
-        return line.length() > CHECKSUM_LENGTH
-                && line.startsWith(
-                        computeChecksum(line.substring(CHECKSUM_LENGTH).getBytes(StandardCharsets.ISO_8859_1)));
+    /** Returns the length of the next line, or 0 if it is damaged. A line with the output of commands may not fit into memory twice. */
+    private static long skipIntactLine(InputStream in) throws IOException {
+        var checksum = in.readNBytes(CHECKSUM_LENGTH);
+        var crc = new CRC32C();
+        long length = CHECKSUM_LENGTH;
+        for (int next = in.read(); next >= 0; next = in.read()) {
+            length++;
+            if (next == '\n') {
+                return Arrays.equals(checksum, formatChecksum(crc)) ? length : 0;
+            }
+            crc.update(next);
+        }
+        return 0;
     }
 
-    private static String computeChecksum(byte[] bytes) {
-        var crc = new CRC32C();
-        crc.update(bytes);
-        return HexFormat.of().toHexDigits((int) crc.getValue());
+    private static byte[] formatChecksum(CRC32C crc) {
+        return HexFormat.of().toHexDigits((int) crc.getValue()).getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Creates the file, with a header followed by the entries so far. */
@@ -123,18 +137,23 @@ final class ResultsFile implements AutoCloseable {
         if (position + 1 >= offsets.size()) {
             return Optional.empty();
         }
-        long start = offsets.get(position) + CHECKSUM_LENGTH;
-        var json = new byte[Math.toIntExact(offsets.get(position + 1) - start)];
         try {
-            requireFile().seek(start);
-            requireFile().readFully(json);
+            requireFile().seek(offsets.get(position) + CHECKSUM_LENGTH);
+            try (var parser =
+                    Json.MAPPER.createParser(new FileInputStream(requireFile().getFD()))) {
+                parser.nextToken();
+                parser.nextValue();
+                if (!key.equals(parser.getString())) {
+                    return Optional.empty();
+                }
+                parser.nextValue();
+                return Optional.of(Json.MAPPER.readValue(parser, type));
+            }
+        } catch (JacksonIOException e) {
+            throw new UncheckedIOException(e.getCause());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        var entry = Json.MAPPER.readTree(json);
-        return entry.path("key").asString().equals(key)
-                ? Optional.of(Json.MAPPER.treeToValue(entry.get("value"), type))
-                : Optional.empty();
     }
 
     /** Stores an entry in place of all entries from the current position on. */
@@ -143,17 +162,23 @@ final class ResultsFile implements AutoCloseable {
             unwritten.add(new Entry(key, value));
             return;
         }
-        var json = Json.MAPPER.writeValueAsBytes(new Entry(key, value));
+
         offsets.subList(position + 1, offsets.size()).clear();
         try {
             if (file.length() > offsets.getLast()) {
                 file.setLength(offsets.getLast());
             }
-            file.seek(offsets.getLast());
-            file.write(computeChecksum(json).getBytes(StandardCharsets.US_ASCII));
-            file.write(json);
+            file.seek(offsets.getLast() + CHECKSUM_LENGTH);
+            var crc = new CRC32C();
+            Json.MAPPER.writeValue(
+                    new CheckedOutputStream(new FileOutputStream(file.getFD()), crc), new Entry(key, value));
             file.write('\n');
-            offsets.add(file.getFilePointer());
+            long end = file.getFilePointer();
+            file.seek(offsets.getLast());
+            file.write(formatChecksum(crc));
+            offsets.add(end);
+        } catch (JacksonIOException e) {
+            throw new UncheckedIOException(e.getCause());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -58,11 +58,11 @@ final class TaskResults {
                 "stdout",
                 output.stdout(),
                 "stdout_lines",
-                output.stdout().lines().toList(),
+                new OutputLines(output.stdout()),
                 "stderr",
                 output.stderr(),
                 "stderr_lines",
-                output.stderr().lines().toList());
+                new OutputLines(output.stderr()));
     }
 
     static Map<Object, Object> ofStep(Outcome outcome, StepResult step) {
