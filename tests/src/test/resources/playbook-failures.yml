@@ -15,6 +15,8 @@
         - debug: {msg: "{{ me }} rescues {{ ansible_failed_task.name | default('-') }} {{ ansible_failed_result.rc | default('-') }}"}
       always:
         - debug: {msg: "{{ me }} cleans up"}
+    # Ansible would leave host a out of the next play.
+    - meta: clear_host_errors
 
 - hosts: all
   gather_facts: false
@@ -52,3 +54,4 @@
         - block: [{fail: {}, run_once: true}]
           rescue: [debug: {msg: "{{ inventory_hostname }} runs the inner rescue"}]
       rescue: [debug: {msg: "{{ inventory_hostname }} runs the outer rescue"}]
+    - meta: clear_host_errors

@@ -29,6 +29,7 @@ class TraceDifferentialTest extends LocalShellsTestBase {
     /** Ansible takes longer to start than to run a playbook, so one process gets this many. */
     private static final int BATCH_SIZE = 20;
 
+    private static final Pattern SHARED_FAILURE = Pattern.compile("also fail (\\w),");
     private static final Pattern FAILED_HOST = Pattern.compile("(?m)^(\\w) +: ok=.* failed=[1-9]");
 
     /** What Ansible has done: the log of each host, and the hosts with a failure that nothing has handled. */
@@ -74,7 +75,12 @@ class TraceDifferentialTest extends LocalShellsTestBase {
             outcome = engine.apply(plan, listener).outcome();
         }
         var logs = takeLogs(playbook);
-        if (expected.failedHosts().isEmpty()) {
+        // Ansible's recap does not count a host that fails only because a task with run_once has failed on another
+        // host.
+        // If the run names such a host, Ansible must have stopped that host at the same command.
+        var failedHosts = new ArrayList<>(expected.failedHosts());
+        SHARED_FAILURE.matcher(outcome.toString()).results().forEach(match -> failedHosts.add(match.group(1)));
+        if (failedHosts.isEmpty()) {
             assertThat(logs).as("%s", outcome).isEqualTo(expected.logs());
             assertThat(outcome).isInstanceOf(RunOutcome.SuccessOutcome.class);
             return;
@@ -88,9 +94,23 @@ class TraceDifferentialTest extends LocalShellsTestBase {
                     .as("commands of %s after the failure, in %s", host, logs)
                     .allMatch(line -> line.startsWith(TraceGenerator.ALWAYS));
         }
-        assertThat(expected.failedHosts())
+        assertThat(failedHosts)
                 .as("the host that failed first has run all of its commands, in %s", logs)
-                .anyMatch(host -> listCommands(logs, host).equals(listCommands(expected.logs(), host)));
+                .anyMatch(host -> hasRunAllCommands(
+                        logs.getOrDefault(host, List.of()), expected.logs().getOrDefault(host, List.of())));
+    }
+
+    /** Compares the logs of a failed host. As documented, only Ansible runs the second item of the loop that has failed. */
+    private static boolean hasRunAllCommands(List<String> actual, List<String> expected) {
+        var withoutSecondItem = new ArrayList<>(expected);
+        var forward = actual.stream()
+                .filter(line -> !line.startsWith(TraceGenerator.ALWAYS))
+                .toList();
+        if (!forward.isEmpty() && forward.getLast().endsWith("-1")) {
+            var failedTask = listCommands(forward).getLast();
+            withoutSecondItem.removeIf(line -> line.startsWith(failedTask) && line.endsWith("-2"));
+        }
+        return listCommands(actual).equals(listCommands(withoutSecondItem));
     }
 
     private static List<String> dropCommonPrefix(List<String> actual, List<String> expected) {
@@ -103,8 +123,8 @@ class TraceDifferentialTest extends LocalShellsTestBase {
     }
 
     /** Leaves out the values, which an {@code always} section may take from a host that only Ansible has continued. */
-    private static List<String> listCommands(Map<String, List<String>> logs, String host) {
-        return logs.getOrDefault(host, List.of()).stream()
+    private static List<String> listCommands(List<String> log) {
+        return log.stream()
                 .map(line -> line.substring(0, line.indexOf(" with")))
                 .toList();
     }

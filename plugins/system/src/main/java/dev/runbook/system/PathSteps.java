@@ -54,7 +54,10 @@ final class PathSteps {
     }
 
     static void requirePrivateModeForSecrets(SecretText content, RequestedFileAttributes attributes) {
-        if (content.findPlainText().isEmpty() && attributes.mayBeWorldReadable()) {
+        // A value that only derives from hidden output may be public, such as a certificate, so its file gets the mode
+        // that Ansible would give it.
+        if (content.streamSecretNames().anyMatch(name -> !name.startsWith(SecretText.DERIVED_PREFIX))
+                && attributes.mayBeWorldReadable()) {
             throw new IllegalArgumentException(
                     "a file that contains a secret must not be readable by everyone; set mode: \"0600\"");
         }

@@ -11,6 +11,9 @@ import java.util.stream.Stream;
  * journals. The engine inserts the values when an action is sent to a host.
  */
 public record SecretText(List<SecretTextPart> parts) {
+    /** The start of the name of a secret that a run derives from the hidden result of a task. */
+    public static final String DERIVED_PREFIX = "runbook_secret_";
+
     /**
      * One segment of a string that may contain secrets.
      *

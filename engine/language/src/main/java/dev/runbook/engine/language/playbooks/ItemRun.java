@@ -99,7 +99,7 @@ final class ItemRun {
     }
 
     boolean hasUnknownItem() {
-        return loopVariables.values().stream().anyMatch(Variable.class::isInstance);
+        return loopVariables.values().stream().anyMatch(value -> value instanceof Variable || value instanceof LazyMap);
     }
 
     Optional<String> doubt() {
@@ -611,7 +611,7 @@ final class ItemRun {
         hasFailed = true;
         failure = isIgnored ? Optional.empty() : Optional.of(describe(cause));
         if (!isHandled) {
-            endsLoop = true;
+            endsLoop |= !owner.isInAlways;
             if (expansion.failRun(describe(cause))) {
                 suppressFollowOnErrors();
             }

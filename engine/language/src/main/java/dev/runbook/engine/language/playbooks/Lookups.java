@@ -52,7 +52,7 @@ record Lookups(TaskScope scope) {
         boolean strips = name.equals("file") && options.takeFlag("rstrip", true);
         TaskScope.requireNoneLeft(options);
         if (name.equals("file") || name.equals("fileglob")) {
-            files.requireCurrentFiles();
+            files.requireCurrentFiles(scope.state.name());
         }
         Stream<?> found = switch (name) {
             case "list" -> terms.stream();

@@ -243,11 +243,29 @@ final class PlayRun {
                 return;
             }
             switch (node) {
-                case PlayNode.Single(var task) ->
-                    expansion.reportFailures(task.own(), () -> runTask(task, active, Map.of()));
+                case PlayNode.Single(var task) -> runSingle(task, active);
                 case PlayNode.Block block -> runBlock(block, active);
                 case PlayNode.RoleRun role -> runRole(role, active);
             }
+        }
+    }
+
+    private void runSingle(Task task, List<HostState> hosts) {
+        try {
+            expansion.reportFailures(task.own(), () -> runTask(task, hosts, Map.of()));
+        } catch (Stages.RunFailedException e) {
+            if (alwaysFloor.isEmpty() || !stages.hasStarted() || stages.isCleanup()) {
+                throw e;
+            }
+            // The run was stopped within an `always` section, whose remaining tasks become the cleanup.
+            expansion.report(Problem.at(
+                            task.own().position(),
+                            "task-failed",
+                            "the run was stopped at task \"" + task.describe() + "\" of an `always` section",
+                            "check whether that task has done its work on every host")
+                    .asWarning());
+            stages.discardPendingSteps();
+            stages.beginCleanup(alwaysFloor.getAsInt());
         }
     }
 
@@ -492,6 +510,9 @@ final class PlayRun {
         var others = new ArrayList<>(play.batch);
         others.removeIf(host -> host.hasLeftPlay);
         boolean isFatal = runsOnce || runs.getFirst().createScope(Map.of()).mayHaveFlag("any_errors_fatal", true);
+        if (isFatal && others.size() > 1 && runs.getFirst().state.rescueDepth > 0) {
+            warnAboutSharedFailure(task, runsOnce);
+        }
         Optional<Problem> cause = Optional.empty();
         for (var run : runs) {
             var failure = run.findFailure();
@@ -514,6 +535,15 @@ final class PlayRun {
             host.failures.addAll(Collections.nCopies(runsOnce ? 2 : 1, cause.get()));
         }
         failUnrescuedHosts(others, task.own().position());
+    }
+
+    private void warnAboutSharedFailure(Task task, boolean runsOnce) {
+        var summary = runsOnce
+                ? "after a failure with `run_once`, the innermost `rescue` handles only the first host. Ansible then continues without the other hosts, but this run fails unless an outer `rescue` handles them"
+                : "after a `rescue` with `any_errors_fatal`, all hosts continue. Ansible leaves the hosts on which the task has succeeded out of later plays";
+        task.findInherited(runsOnce ? "run_once" : "any_errors_fatal")
+                .ifPresent(keyword -> expansion.report(Problem.at(keyword.position(), "ansible-difference", summary, "")
+                        .asWarning()));
     }
 
     private void runSetup(Task task, List<TaskRun> runs, boolean runsOnce) {

@@ -212,8 +212,8 @@ final class PlaybookFiles {
     }
 
     /** Throws a {@link MissingValueException} unless every earlier step that writes on the controller has run. */
-    void requireCurrentFiles() {
-        if (!expansion.writer.listPendingControllerPaths().isEmpty()) {
+    void requireCurrentFiles(String host) {
+        if (expansion.writer.hasPendingControllerWrites(host)) {
             throw MissingValueException.pending(WRITTEN_FILE);
         }
         if (expansion.stages.isForecast() && !writtenPaths.isEmpty()) {

@@ -211,7 +211,7 @@ final class Stages {
     SecretText nameSecret(String value) {
         var name = secretNames.get(value);
         if (name == null) {
-            name = "runbook_secret_" + (secretNames.size() + 1);
+            name = SecretText.DERIVED_PREFIX + (secretNames.size() + 1);
             secretNames.put(value, name);
             newSecrets.put(name, value);
         }

@@ -141,6 +141,13 @@ final class StepWriter {
                         .anyMatch(entry -> entry.effects().affectsReads());
     }
 
+    /** Returns whether an earlier task, or an earlier item of the host's current task, may write on the controller. */
+    boolean hasPendingControllerWrites(String host) {
+        return !listPendingControllerPaths().isEmpty()
+                || entries.getOrDefault(host, List.of()).stream()
+                        .anyMatch(entry -> entry.effects().controllerPath().isPresent());
+    }
+
     List<Path> listPendingControllerPaths() {
         return streamEffects()
                 .flatMap(effects -> effects.controllerPath().stream())

@@ -7,6 +7,8 @@ import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
 import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.JinjaTemplate;
+import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.expression.ScalarFormatter;
@@ -118,6 +120,10 @@ record TaskLoop(TaskScope scope) {
     private List<Object> listItems(MappingEntry entry) {
         var plugin = entry.name().replaceFirst("^with_", "");
         var written = entry.value();
+        var results = plugin.matches("loop|items") ? findResultsOfLoop(written) : Optional.<List<Object>>empty();
+        if (results.isPresent()) {
+            return results.get();
+        }
         var value =
                 plugin.equals("first_found") ? evaluateCandidates(written).orElse(List.of()) : scope.evaluate(written);
 
@@ -132,6 +138,22 @@ record TaskLoop(TaskScope scope) {
         }
         var terms = value instanceof List<?> ? Values.toList(value) : List.of(value);
         return new Lookups(scope).run(plugin, terms, new ModuleArguments(new HashMap<>(), Set.of()));
+    }
+
+    /** Returns the items of {@code NAME.results} in a forecast. Evaluating that template would read their unknown fields. */
+    private Optional<List<Object>> findResultsOfLoop(YamlValue written) {
+        if (scope.expansion.stages.isUpToDate() || !(written instanceof Scalar text) || !text.isTemplate()) {
+            return Optional.empty();
+        }
+        var path = JinjaTemplate.parseVariable(text).findSoleName().orElse("").split("\\.", 2);
+        if (path.length == 2
+                && path[1].equals("results")
+                && scope.lookUp(path[0]) instanceof LazyMap loop
+                && loop.get("results") instanceof List<?> items
+                && items.stream().allMatch(Map.class::isInstance)) {
+            return Optional.of(List.copyOf(items));
+        }
+        return Optional.empty();
     }
 
     /** Ansible leaves out the candidates of first_found that use an undefined variable. */

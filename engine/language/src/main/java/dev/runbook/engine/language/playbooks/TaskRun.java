@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Runs one task on one host, item by item. The hosts of a task share their stages, so {@link #advance} returns whenever
@@ -134,11 +135,20 @@ final class TaskRun {
         }
         var results = new ArrayList<Map<Object, Object>>();
         for (var item : items) {
-            var result = new LinkedHashMap<>(item.getResult());
+            var fields = item.getResult();
+            Map<Object, Object> result = TaskResults.isKnown(fields)
+                    ? new LinkedHashMap<>(fields)
+                    : LazyMap.transform(fields, value -> value);
             result.putAll(item.loopVariables);
             results.add(result);
         }
-        return TaskResults.ofLoop(results);
+        if (results.stream().allMatch(TaskResults::isKnown)) {
+            return TaskResults.ofLoop(results);
+        }
+        // A forecast knows the items, but not their results.
+        Function<Object, Object> fields =
+                key -> key.equals("results") ? results : LazyMap.lookUp(TaskResults.ofLoop(results), key);
+        return new LazyMap(List.of("results", "changed"), fields, fields);
     }
 
     /** Returns the task's result as a variable. */
