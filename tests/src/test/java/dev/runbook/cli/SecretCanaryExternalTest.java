@@ -56,8 +56,6 @@ class SecretCanaryExternalTest {
           url: {type: string}
           checkpoint: {type: bool, default: false}
         environment: {TOKEN: "{{ inputs.token }}"}
-        probes:
-          seen: {argv: [sh, -c, 'echo "probe saw $TOKEN"']}
         steps:
           - copy: {dest: /etc/agent.key, content: "first: {{ inputs.token }}", mode: "0600"}
           - copy: {dest: /etc/agent.key, content: "second: {{ inputs.token }}", mode: "0600"}
@@ -66,16 +64,15 @@ class SecretCanaryExternalTest {
           - checkpoint:
             when: inputs.checkpoint
           - name: Print the secret and list the processes
-            id: printed
             command:
               argv: [sh, -c, 'echo "out $TOKEN"; cat /etc/agent.key >&2; ps -eww -o args >/root/processes; sleep 0.5']
               undo: [sh, -c, 'echo "undo $TOKEN"; sleep 0.5']
           - uri:
               url: '{{ inputs.url }}'
               headers: {Authorization: "Bearer {{ inputs.token }}"}
-          - debug: "{{ probes.seen.stdout }}, {{ steps.printed.stdout }}, {{ steps.printed.stderr }}"
+          - command: {argv: [sh, -c, 'echo "saw $TOKEN, $(cat /etc/agent.key)"'], read_only: true}
         """;
-    private static final String MASKED_OUTPUT = "probe saw ********, out ********, second: ********";
+    private static final String MASKED_OUTPUT = "saw ********, second: ********";
 
     private final List<String> receivedHeaders = new CopyOnWriteArrayList<>();
     private final AtomicBoolean killsController = new AtomicBoolean();
@@ -129,7 +126,7 @@ class SecretCanaryExternalTest {
     @Test
     void doesNotLeakSecretWhenSavedPlanIsAppliedAndRunIsRepeated() {
         var plan = directory.resolve("plan.json").toString();
-        runRunbook("plan", LoginAccount.SRE, "/ok", "--run-probes", "-o", plan).expect(ExitCode.DONE);
+        runRunbook("plan", LoginAccount.SRE, "/ok",  "-o", plan).expect(ExitCode.DONE);
 
         var first = run("first", LoginAccount.SRE, "apply", plan, "--yes", "--details");
         runRunbook("apply", LoginAccount.OPS, "/ok", "--yes", "--json").expect(ExitCode.DONE);
@@ -222,7 +219,7 @@ class SecretCanaryExternalTest {
 
     private CliResult takeOver(String command, CliResult earlier) {
         var host = fleet.nodes().getLast().name();
-        return run("second", LoginAccount.SRE, command, earlier.runId(), "--from-node", host, "--yes");
+        return run("second", LoginAccount.SRE, command, earlier.runId(), "--details", "--from-node", host, "--yes");
     }
 
     /** Plans or applies the runbook, and writes every kind of report. */

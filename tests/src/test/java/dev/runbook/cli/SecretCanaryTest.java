@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Passes a canary secret to commands, files, HTTP requests and probes on a real local shell. After each test, the
+ * Passes a canary secret to commands, files and HTTP requests on a real local shell. After each test, the
  * canary must not have appeared in any output, in any file of the controller or the host, or in the process list.
  */
 @Tag("slow")
@@ -40,10 +40,6 @@ class SecretCanaryTest {
           url: {type: string}
           then: {type: string, default: "true"}
           checkpoint: {type: bool, default: false}
-        probes:
-          seen:
-            argv: [sh, -c, 'echo "probe saw $TOKEN"']
-            environment: {TOKEN: "{{ inputs.token }}"}
         steps:
           - copy: {dest: "{{ inputs.dir }}/target/key", content: "first: {{ inputs.token }}", mode: "0600"}
           - copy: {dest: "{{ inputs.dir }}/target/key", content: "second: {{ inputs.token }}", mode: "0600"}
@@ -53,7 +49,6 @@ class SecretCanaryTest {
           - checkpoint:
             when: inputs.checkpoint
           - name: Print the secret and list the processes
-            id: printed
             command:
               argv: [sh, -c, 'echo "out $TOKEN"; echo "err $TOKEN" >&2; cat /proc/[0-9]*/cmdline >processes; sleep 0.2']
               undo: [sh, -c, 'echo "undo $TOKEN"; printf %s "$TOKEN" | wc -c >undone']
@@ -64,8 +59,8 @@ class SecretCanaryTest {
               argv: [sh, -c, 'cat target/key; {{ inputs.then }}']
               read_only: true
               chdir: '{{ inputs.dir }}'
-          - assert: {that: steps.printed.stdout == "out ********"}
-          - debug: "{{ probes.seen.stdout }}, {{ steps.printed.stderr }}"
+          - command: {argv: [sh, -c, 'echo "last saw $TOKEN"'], read_only: true}
+            environment: {TOKEN: "{{ inputs.token }}"}
           - uri:
               url: '{{ inputs.url }}/step'
               method: POST
@@ -132,7 +127,7 @@ class SecretCanaryTest {
     void masksSecretInOutputOfSuccessfulRun() throws IOException {
         var result = apply("--details").expect(ExitCode.DONE);
 
-        assertThat(result.stdout()).contains("| out ********", "probe saw ********, err ********");
+        assertThat(result.stdout()).contains("| out ********", "err ********");
         assertThat(directory.resolve("processes"))
                 .content(StandardCharsets.ISO_8859_1)
                 .contains("sleep 0.2");
@@ -142,6 +137,14 @@ class SecretCanaryTest {
     }
 
     @Test
+void masksSecretInRegisteredResult() throws IOException {
+Files.writeString(directory.resolve("runbook.yml"), RUNBOOK.replace("name: Print the secret and list the processes", "register: printed").replace("finally:", "  - debug: '{{ printed.stdout }}, {{ printed.stderr }}'\nfinally:"));
+
+assertThat(apply().expect(ExitCode.DONE).stdout()).contains("out ********, err ********");
+assertSucceeded();
+}
+
+@Test
     void masksSecretInOutputOfFailedRunThatRollsBack() throws IOException {
         var result = apply("-e", "then=exit 3").expect(ExitCode.ROLLED_BACK);
 
@@ -188,14 +191,14 @@ class SecretCanaryTest {
     }
 
     @Test
-    void takesOverRunThatUsesSecretAndStoredCommandResults() throws IOException {
+    void takesOverRunThatUsesSecret() throws IOException {
         var id = applyAndKill();
 
         var result = run(
                         "other-state",
                         "resume",
                         id,
-                        "--from-node",
+                        "--details", "--from-node",
                         "local",
                         "--trust-plan",
                         new HostPlanFile(Files.readString(directory.resolve("host/runs/" + id + "/plan")))
@@ -207,7 +210,7 @@ class SecretCanaryTest {
                         secretsFile)
                 .expect(ExitCode.DONE);
 
-        assertThat(result.stdout()).contains("probe saw ********, err ********");
+        assertThat(result.stdout()).contains("last saw ********");
         assertThat(directory.resolve("target/key")).hasContent("second: " + secret);
         assertThat(requests).containsExactly("/step Bearer SECRET SECRET");
         assertThat(result.toString()).contains("finally: Notify: omitted");
@@ -217,7 +220,7 @@ class SecretCanaryTest {
     void appliesSavedPlanThatStoresSecretNameButNotValue() throws IOException {
         var plan = path("plan.json");
         var planned =
-                runRunbook("plan", "--run-probes", "--details", "-o", plan).expect(ExitCode.DONE);
+                runRunbook("plan",  "--details", "-o", plan).expect(ExitCode.DONE);
 
         assertThat(planned.stdout()).contains("which contains these secrets: token", "Finally, on the controller:");
         assertThat(run("state", "apply", plan, "--yes")

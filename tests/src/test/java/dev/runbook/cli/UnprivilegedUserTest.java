@@ -159,11 +159,11 @@ class UnprivilegedUserTest {
     @Test
     void startsCommandWithSettingsOfLogin() throws IOException {
         var result = apply("""
-              - id: settings
+              - register: settings
                 command:
                   argv: [sh, -c, 'echo "$(umask) $PWD ${LC_ALL-unset} [$(cat)] $(grep SigIgn /proc/self/status | cut -f2)"']
                   read_only: true
-              - debug: "{{ steps.settings.stdout }}"
+              - debug: "{{ settings.stdout }}"
             """).expect(ExitCode.DONE);
 
         // The C library reserves signals 32 and 33.

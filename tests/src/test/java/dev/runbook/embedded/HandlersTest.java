@@ -43,7 +43,7 @@ class HandlersTest extends LocalShellsTestBase {
     void planNamesTheCauseOnEachHost() throws Exception {
         try (var prepared = prepare(RELOAD + CONFIGURE)) {
             var handler = prepared.plan().steps().getLast();
-            assertThat(handler.hosts().firstEntry().getValue().notes()).contains("notified by \"copy\" (line 8)");
+            assertThat(handler.hosts().firstEntry().getValue().notes()).contains("triggered by \"copy\" (" + directory.resolve("runbook.yml") + ":8)");
             assertThat(handler.actionsOn("b")).isEmpty();
         }
     }
@@ -86,11 +86,15 @@ class HandlersTest extends LocalShellsTestBase {
     void eachInclusionNotifiesItsOwnHandler() throws Exception {
         Files.writeString(directory.resolve("role.yml"), """
             inputs: {path: string}
-            steps: [{copy: {dest: '{{ inputs.path }}', content: new}, notify: report}]
-            handlers: [{name: report, debug: {msg: '{{ inputs.path }}'}}]
+            steps: [{copy: {dest: '{{ inputs.path }}', content: new}, notify: 'report {{ inputs.path }}'}]
+            handlers: [{name: 'report {{ inputs.path }}', debug: {msg: '{{ inputs.path }}'}}]
             """);
 
-        apply("steps: [{include: role.yml, hosts: a, loop: [a, b], with: {path: 'DIR/{{ item }}.conf'}}]");
+        apply("""
+            steps:
+              - {include: role.yml, hosts: a, with: {path: DIR/a.conf}}
+              - {include: role.yml, hosts: a, with: {path: DIR/b.conf}}
+            """);
 
         assertThat(messages).containsExactly("a: " + directory.resolve("a.conf"));
     }
@@ -104,7 +108,7 @@ class HandlersTest extends LocalShellsTestBase {
         apply("""
             steps:
               - hosts: a
-                loop: '{{ services[ansible_system] }}'
+                loop: '{{ services[ansible_system] | dict2items }}'
                 debug: {msg: '{{ item.key }} {{ item.value }} {{ expected }}'}
             """);
 
@@ -122,7 +126,7 @@ class HandlersTest extends LocalShellsTestBase {
     @CsvSource(delimiter = ';', textBlock = """
         [{name: relaod, debug: x}]                           ; unknown-handler
         [{name: reload, debug: x}, {name: reload, debug: y}] ; duplicate-handler
-        [{name: reload, debug: x, notify: reload}]           ; handler-order
+        [{name: reload, block: [debug: x]}]                  ; not-supported
         [{name: reload, meta: flush_handlers}]               ; not-supported
         [{name: reload, debug: x}, {name: unused, debog: x}] ; unknown-step
         """)

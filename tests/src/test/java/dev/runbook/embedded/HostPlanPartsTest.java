@@ -68,10 +68,9 @@ class HostPlanPartsTest extends LocalShellsTestBase implements RecoveryListener 
         extraVariables.add(new RunbookLoadRequest.InputArgument("word=canary-input", "-e"));
         run = apply("""
             inputs: {word: {type: string}, other: {type: string, default: canary-unused}}
-            probes: {found: {hosts: a, argv: [echo, canary-probe]}}
             steps:
               - {hosts: a, name: canary-name, copy: {dest: DIR/a.conf, content: "canary-new {{ inputs.word }}"}}
-              - {hosts: a, command: {argv: [echo, "{{ probes.found.stdout }}"], undo: [echo, canary-undo]}}
+              - {hosts: a, command: {argv: [echo, canary-argument], undo: [echo, canary-undo]}}
               - {hosts: a, delegate_to: localhost, command: {argv: [echo, canary-local], read_only: true}}
               - {hosts: b, copy: {dest: DIR/b.conf, content: for-b}}
             finally:

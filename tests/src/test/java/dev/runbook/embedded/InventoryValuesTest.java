@@ -104,7 +104,7 @@ class InventoryValuesTest extends LocalShellsTestBase {
                 "{debug: '{{ item }}', loop: '{{ list }}'}",
                 "{debug: x, when: 'list[1] | length > 0'}",
                 "{command: {argv: '{{ list }}', read_only: true}}",
-                "{command: {argv: [pwd], read_only: true}, until: 'result.stdout in list'}"
+                "{command: {argv: [pwd], read_only: true}, register: result, until: 'result.stdout in list'}"
             })
     void rejectsUnreadableValueInEveryPartOfStep(String step) throws Exception {
         assertRejected("steps: [" + step + "]", "jinja-unsupported", "inventory.yml:22:");
@@ -114,8 +114,8 @@ class InventoryValuesTest extends LocalShellsTestBase {
     void comparesCommandResultWithReadablePartOfValue() throws Exception {
         apply("""
             steps:
-              - {id: one, hosts: a, command: {argv: [echo, one], read_only: true}}
-              - {hosts: a, debug: "{{ steps.one.stdout == map.good and gaps[1] is none }}"}
+              - {register: one, hosts: a, command: {argv: [echo, one], read_only: true}}
+              - {hosts: a, debug: "{{ one.stdout == map.good and gaps[1] is none }}"}
             """);
 
         assertThat(messages).containsExactly("a: True");

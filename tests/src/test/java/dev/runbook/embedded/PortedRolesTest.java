@@ -63,8 +63,8 @@ class PortedRolesTest extends LocalShellsTestBase {
         apply("""
             steps:
               - {hosts: a, debug: "{{ (groups['all'] + groups['all']) | unique | join('+') }}"}
-              - {hosts: a, id: json, command: {argv: [echo, '{"a": "x"}'], read_only: true}}
-              - {hosts: a, debug: "{{ (steps.json.stdout | from_json)['a'] + (steps.json.stdout | from_json)['a'] }}"}
+              - {hosts: a, register: json, command: {argv: [echo, '{"a": "x"}'], read_only: true}}
+              - {hosts: a, debug: "{{ (json.stdout | from_json)['a'] + (json.stdout | from_json)['a'] }}"}
             """);
 
         assertThat(messages).contains("a: a+b", "a: xx");

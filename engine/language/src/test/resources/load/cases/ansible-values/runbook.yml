@@ -19,7 +19,6 @@ steps:
   - say: {text: native, times: "{{ ports | length }}"}
   - say: echo ${{ name }} {{ '$' ~ inputs.version }} {% raw %}${{ inputs.version }}{% endraw %}
   - say: !unsafe ${{ inputs.version }} {{ .Names }}
-  - say: "{{ item }}"
-    loop: "{{ literal }}"
+  - say: "{{ literal[0] }}"
   - say: backslashes
     when: "'a\\tb' | length == 3"

@@ -1,9 +1,7 @@
 package dev.runbook.system;
 
-import dev.runbook.api.action.Action;
-import dev.runbook.api.action.ControllerEvaluatedAction;
-import dev.runbook.api.model.RunTimeExpression;
-import dev.runbook.api.model.RunTimeText;
+import dev.runbook.api.model.EvaluatedCondition;
+import dev.runbook.api.model.MessageText;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.RawStepParameter;
@@ -15,15 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks the conditions of an assert step, during planning if possible and otherwise during the run. */
+/** Checks the conditions of an assert step when the step is planned. */
 public final class AssertStep extends AbstractStepType<AssertStep.Parameters> {
     /** The parameters of the assert step, which are named as in Ansible. */
     public record Parameters(
             @Doc("A Jinja condition, or a list of conditions that must all be true.")
-            List<RunTimeExpression> that,
+            List<EvaluatedCondition> that,
 
             @Doc("The message to show if a condition is false.")
-            Optional<RunTimeText> failMsg) {
+            Optional<MessageText> failMsg) {
         public Parameters {
             if (that.isEmpty()) {
                 throw new IllegalArgumentException("the `that` parameter must list at least one condition");
@@ -35,8 +33,7 @@ public final class AssertStep extends AbstractStepType<AssertStep.Parameters> {
         super(
                 "assert",
                 Parameters.class,
-                "Fails if a condition is false. A condition that uses the result of an earlier step is checked during"
-                        + " the run. Any other condition is checked before the run starts.",
+                "Fails if a condition is false. The conditions are checked before the first step of their stage runs.",
                 StepExecutionRole.READ_ONLY);
     }
 
@@ -52,12 +49,10 @@ public final class AssertStep extends AbstractStepType<AssertStep.Parameters> {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var actions = new ArrayList<Action>();
+        
         var notes = new ArrayList<String>();
         for (var condition : parameters.that()) {
-            if (condition.plannedValue().isEmpty()) {
-                actions.add(new ControllerEvaluatedAction.AssertCondition(condition, parameters.failMsg()));
-            } else if (condition.plannedValue().get()) {
+            if (condition.holds()) {
                 notes.add("`" + condition.source() + "` is true");
             } else {
                 var violation = "`" + condition.source() + "` is false";
@@ -70,6 +65,6 @@ public final class AssertStep extends AbstractStepType<AssertStep.Parameters> {
                         "");
             }
         }
-        return StepPlan.PlannedActions.of(actions, notes);
+        return StepPlan.PlannedActions.of(List.of(), notes);
     }
 }

@@ -1,9 +1,6 @@
 package dev.runbook.system;
 
-import dev.runbook.api.action.CommandOptions;
-import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.SecretText;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -11,19 +8,15 @@ import java.util.Optional;
 final class CommandSettings {
     static final String ENVIRONMENT_DOC =
             "Environment variables, which may contain secrets. Set this key at the step level, next to the step type.";
-    static final String RETRIES_DOC =
-            "Maximum number of retries after a failed attempt. Defaults to 3 if `until` is set, and to 0 otherwise."
-                    + " Set this key at the step level, next to the step type.";
+    
     static final String DELAY_DOC =
             "Time to wait between attempts. Set this key at the step level, next to the step type.";
-    static final String UNTIL_DOC =
-            "A condition on `result` that must be true for an attempt to succeed. Set this key at the step level, next"
-                    + " to the step type.";
+    
     static final String NO_LOG_DOC =
             "Whether to discard the output instead of recording it in the journal. Set this key at the step level,"
                     + " next to the step type.";
 
-    private static final int DEFAULT_RETRIES = 3;
+    
 
     private CommandSettings() {}
 
@@ -41,10 +34,4 @@ final class CommandSettings {
         }
     }
 
-    static Optional<CommandOptions.RetryPolicy> createRetryPolicy(
-            Optional<Integer> retries, Duration delay, Optional<RunTimeExpression> until) {
-        return retries.isEmpty() && until.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new CommandOptions.RetryPolicy(retries.orElse(DEFAULT_RETRIES), delay, until));
-    }
 }

@@ -4,7 +4,6 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
-import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
@@ -13,9 +12,7 @@ import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.StepCategory;
 import dev.runbook.api.step.StepContext;
-import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.api.step.ValueType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,16 +62,13 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             @Doc("The exit statuses that mean success.") @Default("[0]")
             List<Integer> okCodes,
 
-            @Doc("Whether it is safe to run the command again after a failed or interrupted attempt. Must be true"
-                    + " to use `retries` with a command that changes the host. If true, `resume` repeats the"
+            @Doc("Whether it is safe to run the command again after an interrupted attempt. If true, `resume` repeats the"
                     + " command without asking.")
             @Default("false")
             boolean repeatable,
 
             @Doc(CommandSettings.ENVIRONMENT_DOC) Map<String, SecretText> environment,
-            @Doc(CommandSettings.RETRIES_DOC) Optional<Integer> retries,
-            @Doc(CommandSettings.DELAY_DOC) @Default("5s") Duration delay,
-            @Doc(CommandSettings.UNTIL_DOC) Optional<RunTimeExpression> until,
+            
 
             @Doc(CommandSettings.NO_LOG_DOC) @Default("false")
             boolean noLog) {
@@ -93,22 +87,14 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             }
             changes.forEach(path -> PathSteps.validatePath("changes", path));
             CommandOptions.validate(environment, okCodes);
-            CommandSettings.validateRetries(retries);
+            
             if (!changes.isEmpty() && !restarts.isEmpty()) {
                 throw new IllegalArgumentException(
                         "`changes` cannot be combined with `restarts`; restart the service in a later step or in a"
                                 + " handler");
             }
-            if (until.isPresent() && !readOnly) {
-                throw new IllegalArgumentException(
-                        "`until` can be used only with `read_only: true`; check the effect of this command in a"
-                                + " separate step");
-            }
-            if (retries.isPresent() && !readOnly && !repeatable) {
-                throw new IllegalArgumentException(
-                        "`retries` would repeat a command that changes the host; set `repeatable: true` if that is"
-                                + " safe");
-            }
+            
+            
         }
 
         CommandSideEffect sideEffect() {
@@ -135,17 +121,6 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
         return !hasRestartsParameter(parameters) && !hasItems(parameters.field("changes"));
     }
 
-    @Override
-    public List<StepOutputDeclaration> outputs() {
-        return List.of(
-                StepOutputDeclaration.forCommandResult("code", ValueType.INT, "The exit status."),
-                StepOutputDeclaration.forCommandResult(
-                        "stdout", ValueType.STRING, "The standard output, without trailing line breaks."),
-                StepOutputDeclaration.forCommandResult(
-                        "stdout_lines", ValueType.STRING_LIST, "The lines of the standard output."),
-                StepOutputDeclaration.forCommandResult(
-                        "stderr", ValueType.STRING, "The last 4 KiB of the standard error."));
-    }
 
     /** Returns whether the runbook may declare that the command restarts a service. */
     public static boolean hasRestartsParameter(RawStepParameter parameters) {
@@ -178,7 +153,7 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
                         parameters.okCodes(),
                         parameters.repeatable(),
                         parameters.noLog(),
-                        CommandSettings.createRetryPolicy(parameters.retries(), parameters.delay(), parameters.until()),
+                        Optional.empty(),
                         Optional.empty(),
                         Optional.empty()));
         var actions = new ArrayList<Action>();

@@ -1,7 +1,8 @@
 package dev.runbook.system;
 
-import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.model.RunTimeText;
+import dev.runbook.api.action.ControllerEvaluatedAction;
+import dev.runbook.api.model.MessageText;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.RawStepParameter;
@@ -15,7 +16,7 @@ public final class DebugStep extends AbstractStepType<DebugStep.Parameters> {
     /** The parameters of the debug step, which are named as in Ansible. */
     public record Parameters(
             @Doc("The message, which may use the results of earlier steps.")
-            RunTimeText msg) {}
+            MessageText msg) {}
 
     public DebugStep() {
         super(
@@ -32,6 +33,6 @@ public final class DebugStep extends AbstractStepType<DebugStep.Parameters> {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return StepPlan.PlannedActions.of(List.of(new ControllerEvaluatedAction.PrintMessage(parameters.msg())));
+        return StepPlan.PlannedActions.of(List.of(new ControllerEvaluatedAction.PrintMessage(RunTimeText.of(parameters.msg().text()))));
     }
 }

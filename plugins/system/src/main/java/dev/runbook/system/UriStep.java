@@ -2,7 +2,6 @@ package dev.runbook.system;
 
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.AbstractStepType;
@@ -12,9 +11,7 @@ import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepContext;
-import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
-import dev.runbook.api.step.ValueType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,9 +52,7 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
             boolean followRedirects,
 
             @Doc(CommandSettings.ENVIRONMENT_DOC) Map<String, SecretText> environment,
-            @Doc(CommandSettings.RETRIES_DOC) Optional<Integer> retries,
-            @Doc(CommandSettings.DELAY_DOC) @Default("5s") Duration delay,
-            @Doc(CommandSettings.UNTIL_DOC) Optional<RunTimeExpression> until,
+            
 
             @Doc(CommandSettings.NO_LOG_DOC) @Default("false")
             boolean noLog) {
@@ -74,7 +69,7 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
                 throw new IllegalArgumentException("status_code must list HTTP status codes from 200 to 599");
             }
             CommandOptions.validate(environment, List.of(0));
-            CommandSettings.validateRetries(retries);
+            
         }
     }
 
@@ -96,15 +91,6 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
         return true;
     }
 
-    @Override
-    public List<StepOutputDeclaration> outputs() {
-        return List.of(
-                StepOutputDeclaration.forCommandResult(
-                        "status",
-                        ValueType.INT,
-                        "The HTTP status code, or the exit status of curl if there was no response."),
-                StepOutputDeclaration.forCommandResult("body", ValueType.STRING, "The body of the response."));
-    }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
@@ -123,7 +109,7 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
                 parameters.statusCode(),
                 true,
                 parameters.noLog(),
-                CommandSettings.createRetryPolicy(parameters.retries(), parameters.delay(), parameters.until()),
+                Optional.empty(),
                 Optional.of(new CommandOptions.HttpRequest(parameters.url(), headers, parameters.body())),
                 Optional.empty());
         return StepPlan.PlannedActions.of(List.of(new RunCommandAction(

@@ -18,18 +18,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs probes, commands, requests and assertions on two hosts, a and b, that are local shells. */
+/** Runs commands, requests and assertions on two hosts, a and b, that are local shells. */
 class CommandResultsTest extends LocalShellsTestBase {
     @Test
     void passesCommandResultsToAssertAndDebugSteps() throws Exception {
         var result = apply("""
             steps:
-              - id: state
-                hosts: a
+              - register: state
+                run_once: true
                 command: {argv: [sh, -c, 'echo "$STATE"; echo warning >&2; exit 3'], read_only: true, ok_codes: [0, 3]}
                 environment: {STATE: ready, PATH: /bin}
-              - assert: {that: [steps.state.stdout == expected, steps.state.code == 3, inventory_hostname != "c"]}
-              - debug: "{{ inventory_hostname }} saw {{ steps.state.stderr }}"
+              - assert: {that: [state.stdout == expected, state.rc == 3, inventory_hostname != "c"]}
+              - debug: "{{ inventory_hostname }} saw {{ state.stderr }}"
             """);
 
         assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
@@ -42,23 +42,23 @@ class CommandResultsTest extends LocalShellsTestBase {
         Files.writeString(directory.resolve("print.yml"), """
             environment: {D: file, E: file}
             steps:
-              - id: printed
+              - register: printed
                 command: {argv: [sh, -c, 'echo $A $B $C $D $E'], read_only: true}
                 environment: {E: step}
-              - debug: '{{ steps.printed.stdout }}'
+              - debug: '{{ printed.stdout }}'
             """);
 
         apply("""
             environment: {A: "runbook-{{ inventory_hostname }}", B: runbook}
-            probes: {p: {argv: [sh, -c, 'echo $A $B']}}
             steps:
+              - {register: p, command: {argv: [sh, -c, 'echo $A $B'], read_only: true}}
               - hosts: a
                 vars: {shared: {B: block, C: block}}
                 environment: '{{ shared }}'
                 block:
                   - {include: print.yml, environment: {C: include, D: include}}
-              - {hosts: b, id: after, command: {argv: [sh, -c, 'echo $B$C'], read_only: true}}
-              - {hosts: b, debug: "{{ steps.after.stdout }}, {{ probes.p.stdout }}"}
+              - {hosts: b, register: after, command: {argv: [sh, -c, 'echo $B$C'], read_only: true}}
+              - {hosts: b, debug: "{{ after.stdout }}, {{ p.stdout }}"}
             """);
 
         assertThat(messages).containsExactly("a: runbook-a block include file step", "b: runbook, runbook-b runbook");
@@ -72,16 +72,16 @@ class CommandResultsTest extends LocalShellsTestBase {
     }
 
     @Test
-    void parsesJsonOutputOfProbesAndSteps() throws Exception {
+    void parsesJsonOutputOfCommands() throws Exception {
         apply("""
             vars: {json: '[{"id": 18446744073709551615, "size": 7, "owner": null, "urls": ["x", "y"]}]'}
-            probes: {p: {argv: [echo, "{{ json }}"]}}
             steps:
-              - {hosts: a, loop: "{{ (probes.p.stdout | from_json)[0].urls }}", debug: "{{ item }}"}
-              - {hosts: a, id: c, command: {argv: [echo, "{{ json }}"], read_only: true}}
+              - {register: p, command: {argv: [echo, "{{ json }}"], read_only: true}}
+              - {hosts: a, loop: "{{ (p.stdout | from_json)[0].urls }}", debug: "{{ item }}"}
+              - {hosts: a, register: c, command: {argv: [echo, "{{ json }}"], read_only: true}}
               - hosts: a
-                assert: {that: "(steps.c.stdout | from_json)[0].size + 1 == 8 and (steps.c.stdout | from_json)[0].owner is none"}
-              - {hosts: a, debug: "{{ (steps.c.stdout | from_json)[0].id }}"}
+                assert: {that: "(c.stdout | from_json)[0].size + 1 == 8 and (c.stdout | from_json)[0].owner is none"}
+              - {hosts: a, debug: "{{ (c.stdout | from_json)[0].id }}"}
             """);
 
         assertThat(messages).containsExactly("a: x", "a: y", "a: 18446744073709551615");
@@ -102,8 +102,8 @@ class CommandResultsTest extends LocalShellsTestBase {
     void collectsResultOfEachLoopIteration() throws Exception {
         apply("""
             steps:
-              - {id: each, hosts: a, loop: [x, y], command: {argv: [echo, "{{ item }}"], read_only: true}}
-              - {hosts: a, debug: "{{ steps.each.stdout | join('+') }}"}
+              - {register: each, hosts: a, loop: [x, y], command: {argv: [echo, "{{ item }}"], read_only: true}}
+              - {hosts: a, debug: "{{ each.results | map(attribute='stdout') | join('+') }}"}
             """);
 
         assertThat(messages).containsExactly("a: x+y");
@@ -112,11 +112,11 @@ class CommandResultsTest extends LocalShellsTestBase {
     @Test
     void neverEvaluatesOutputOfHost() throws Exception {
         apply("""
-            probes: {p: {argv: [echo, !unsafe "{{ 6 * 7 }}'"]}}
-            vars: {seen: "{{ probes.p.stdout }}", ports: {80: plain}}
+            vars: {seen: "{{ p.stdout }}", ports: {80: plain}}
             steps:
-              - {hosts: a, id: c, loop: ["{{ seen }}"], command: {argv: [echo, "{{ item }}"], read_only: true}}
-              - {hosts: a, debug: "{{ seen }} {{ steps.c.stdout[0] }} {{ ports[80] }} {{ hostvars[inventory_hostname].expected }}"}
+              - {register: p, command: {argv: [echo, !unsafe "{{ 6 * 7 }}'"], read_only: true}}
+              - {hosts: a, register: c, loop: ["{{ seen }}"], command: {argv: [echo, "{{ item }}"], read_only: true}}
+              - {hosts: a, debug: "{{ seen }} {{ c.results[0].stdout }} {{ ports[80] }} {{ hostvars[inventory_hostname].expected }}"}
             """);
 
         assertThat(messages).containsExactly("a: {{ 6 * 7 }}' {{ 6 * 7 }}' plain ready");
@@ -137,12 +137,12 @@ class CommandResultsTest extends LocalShellsTestBase {
     void rollsBackWhenAssertionFails() throws Exception {
         var result = apply("""
             steps:
-              - {id: made, hosts: a, command: {argv: [mkdir, -v, DIR/new], undo: [rmdir, DIR/new]}}
-              - {hosts: a, assert: {that: steps.made.code == 1, fail_msg: "unexpected status {{ steps.made.code }}"}}
+              - {register: made, hosts: a, command: {argv: [mkdir, -v, DIR/new], undo: [rmdir, DIR/new]}}
+              - {hosts: a, assert: {that: made.rc == 1, fail_msg: "unexpected status {{ made.rc }}"}}
             """);
 
         assertThat(getFailure(result).summary())
-                .isEqualTo("unexpected status 0 (`steps.made.code == 1` is false; steps.made.code is 0)");
+                .isEqualTo("unexpected status 0 (`made.rc == 1` is false; made.rc is 0)");
         assertThat(directory.resolve("new")).doesNotExist();
     }
 
@@ -155,14 +155,14 @@ class CommandResultsTest extends LocalShellsTestBase {
     }
 
     @Test
-    void refusesToEvaluateTruncatedOutput() throws Exception {
-        var result = apply("""
+    void evaluatesCompleteOutputOfCommand() throws Exception {
+        apply("""
             steps:
-              - {id: long, hosts: a, command: {argv: [seq, 200000], read_only: true}}
-              - {hosts: a, assert: {that: "'error' not in steps.long.stdout"}}
+              - {register: long, hosts: a, command: {argv: [seq, 200000], read_only: true}}
+              - {hosts: a, debug: "{{ long.stdout_lines[0] }} {{ long.stdout_lines | length }}"}
             """);
 
-        assertThat(getFailure(result).summary()).startsWith("the output is longer than 1024 KiB");
+        assertThat(messages).containsExactly("a: 1 200000");
     }
 
     @Test
@@ -186,11 +186,12 @@ class CommandResultsTest extends LocalShellsTestBase {
               - hosts: a
                 command: {argv: [sh, -c, 'echo >>tries; test $(wc -l <tries) = 2'], chdir: DIR, undo: [rm, tries], repeatable: true}
                 retries: 5
-                delay: 1s
+                delay: 0
               - hosts: a
                 command: {argv: [sh, -c, 'echo >>tries; wc -l <tries'], chdir: DIR, read_only: true}
+                register: result
                 until: result.stdout | int >= 4
-                delay: 1s
+                delay: 0
             """);
 
         assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
@@ -200,8 +201,8 @@ class CommandResultsTest extends LocalShellsTestBase {
     @Test
     void reportsLastAttemptWhenRetriesAreExhausted() throws Exception {
         var result = apply(
-                "steps: [{hosts: a, command: {argv: [echo, busy], read_only: true}, until: result.stdout == 'idle',"
-                        + " retries: 1, delay: 1s}]");
+                "steps: [{hosts: a, command: {argv: [echo, busy], read_only: true}, register: result, until: result.stdout == 'idle',"
+                        + " retries: 1, delay: 0}]");
 
         assertThat(getFailure(result).summary())
                 .isEqualTo("attempt 2 of 2: `result.stdout == 'idle'` is false; result.stdout is \"busy\"");
@@ -213,7 +214,7 @@ class CommandResultsTest extends LocalShellsTestBase {
             steps:
               - command: {argv: [test, "{{ inventory_hostname }}", =, c], read_only: true}
                 retries: "{{ 1 if inventory_hostname == 'a' else 1000 }}"
-                delay: 1s
+                delay: 0
             """);
 
         assertThat(getFailure(result).summary()).isEqualTo("attempt 2 of 2: test exited with status 1");
@@ -223,8 +224,8 @@ class CommandResultsTest extends LocalShellsTestBase {
     void continuesAfterFailedCommandAndRecordsItsResult() throws Exception {
         var result = apply("""
             steps:
-              - {id: optional, hosts: a, on_failure: continue, command: {argv: [sh, -c, 'echo broken >&2; exit 7'], irreversible: true}}
-              - {hosts: a, debug: "status {{ steps.optional.code }}"}
+              - {register: optional, hosts: a, on_failure: continue, command: {argv: [sh, -c, 'echo broken >&2; exit 7'], irreversible: true}}
+              - {hosts: a, debug: "status {{ optional.rc }}"}
             """);
 
         assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
@@ -246,8 +247,8 @@ class CommandResultsTest extends LocalShellsTestBase {
             var result = apply(
                     """
                     steps:
-                      - {id: echo, hosts: a, uri: {url: "URL", method: PUT, body: "@one\\ntwo", status_code: [503]}}
-                      - {hosts: a, debug: "{{ steps.echo.status }} {{ steps.echo.body }}"}
+                      - {register: echo, hosts: a, uri: {url: "URL", method: PUT, body: "@one\\ntwo", status_code: [503]}}
+                      - {hosts: a, debug: "{{ echo.status }} {{ echo.content }}"}
                       - {hosts: a, uri: "URL", retries: 0}
                     """.replace("URL", "http://127.0.0.1:" + server.getAddress().getPort()));
 
@@ -275,8 +276,8 @@ class CommandResultsTest extends LocalShellsTestBase {
         try {
             apply("""
                 steps:
-                  - {id: sent, hosts: a, uri: {url: "http://127.0.0.1:%d", method: %s, headers: {X-Empty: ""}}}
-                  - {hosts: a, debug: "{{ steps.sent.body }}"}
+                  - {register: sent, hosts: a, uri: {url: "http://127.0.0.1:%d", method: %s, headers: {X-Empty: ""}}}
+                  - {hosts: a, debug: "{{ sent.content }}"}
                 """.formatted(server.getAddress().getPort(), method));
 
             assertThat(messages).containsExactly("a: " + length + " []");
@@ -312,8 +313,8 @@ class CommandResultsTest extends LocalShellsTestBase {
     void runsOnceForFirstHostWhoseConditionHolds(String keys, String expected) throws Exception {
         apply("""
             steps:
-              - {id: once, run_once: true, %s, command: {argv: [echo, "{{ inventory_hostname }}"], read_only: true}}
-              - debug: "{{ steps.once.stdout }}"
+              - {register: once, run_once: true, %s, command: {argv: [echo, "{{ inventory_hostname }}"], read_only: true}}
+              - debug: "{{ once.stdout }}"
             """.formatted(keys));
 
         assertThat(messages).containsExactlyInAnyOrder("a: " + expected, "b: " + expected);
@@ -348,62 +349,38 @@ class CommandResultsTest extends LocalShellsTestBase {
         assertThat(directory.resolve("rolled-back")).exists();
     }
 
-    private static final String PROBED_RUNBOOK = """
-        probes:
-          pending: {argv: [test, -e, "DIR/pending-{{ inventory_hostname }}"], ok_codes: [0, 1]}
-          names: {hosts: a, argv: [printf, 'x\\ny\\n']}
-          clock: {argv: [date, +%N]}
-        steps:
-          - when: probes.pending.code == 0
-            loop: '{{ probes.names.stdout_lines }}'
-            debug: '{{ item }}'
-        """;
+    
 
     @Test
-    void usesProbeResultsToBuildPlan() throws Exception {
+    void usesResultsInConditionAndLoop() throws Exception {
         Files.createFile(directory.resolve("pending-b"));
 
-        assertThat(apply(PROBED_RUNBOOK).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        var result = apply("""
+            steps:
+              - register: pending
+                command: {argv: [test, -e, "DIR/pending-{{ inventory_hostname }}"], ok_codes: [0, 1], read_only: true}
+              - {register: names, hosts: a, command: {argv: [printf, 'x\\ny\\n'], read_only: true}}
+              - when: pending.rc == 0
+                loop: '{{ hostvars.a.names.stdout_lines }}'
+                debug: '{{ item }}'
+            """);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
         assertThat(messages).containsExactly("b: x", "b: y");
     }
 
-    @Test
-    void doesNotStartRunWhenProbeResultChangedSincePlanning() throws Exception {
-        Files.createFile(directory.resolve("pending-b"));
-        try (var plan = prepare(PROBED_RUNBOOK)) {
-            Files.createFile(directory.resolve("pending-a"));
 
-            var outcome =
-                    (RunOutcome.NotStartedOutcome) engine.apply(plan, listener).outcome();
-
-            assertThat(outcome.reasons())
-                    .extracting(
-                            reason -> reason.host() + ": " + reason.failure().summary())
-                    .containsExactly(
-                            "a: probes.pending.code has changed since the plan was created; create a new plan");
-        }
-    }
-
-    @Test
-    void runsProbesOnlyWhenExplicitlyAllowed() throws Exception {
-        isProbeExecutionAllowed = false;
-
-        assertThat(plan("probes: {p: {argv: [touch, DIR/ran]}}\nsteps: [{debug: hello}]"))
-                .isInstanceOf(PlanResult.InvalidInput.class);
-        assertThat(problems).extracting(Problem::code).containsExactly("probes-not-allowed");
-        assertThat(directory.resolve("ran")).doesNotExist();
-    }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        run-time-value   | steps: [{id: c, command: {argv: [id], read_only: true}}, {when: steps.c.code == 0, debug: x}]
-        run-time-value   | steps: [{id: c, command: {argv: [id], read_only: true}}, {loop: "{{ steps.c.stdout_lines }}", debug: x}]
-        run-time-value   | steps: [{id: c, command: {argv: [id], read_only: true}}, {uri: "http://x/{{ steps.c.stdout }}"}]
+        unknown-name     | steps: [{id: c, command: {argv: [id], read_only: true}}, {debug: "{{ steps.c.stdout }}"}]
+        not-supported    | steps: [{command: {argv: [id], read_only: true}, until: result.code == 0}]
+        wrong-type       | steps: [{command: {argv: [id], read_only: true}, retries: 2, delay: 1s}]
+        unknown-field    | steps: [{loop: [a], block: [debug: "{{ item }}"]}]
+        not-supported    | steps: [{debug: x}]; finally: [{debug: x, loop: [a]}]
         secret-use       | steps: [{command: {argv: [echo, "a {{ inputs.token }}"], read_only: true}}]
         secret-use       | steps: [{debug: "{{ inputs.token }}"}]
         secret-use       | steps: [{vars: {copy: "a {{ inputs.token }}"}, debug: x}]
-        invalid-value    | steps: [{command: {argv: [id], irreversible: true}, retries: 2}]
-        invalid-value    | steps: [{command: {argv: [id], irreversible: true, repeatable: true}, until: result.code == 0}]
         invalid-value    | steps: [{command: {argv: [id], read_only: true}, environment: {a b: c}}]
         unknown-field    | steps: [{command: {argv: [id], read_only: true, retries: 2}}]
         invalid-value    | steps: [{block: [{debug: x}], environment: {a b: c}}]
@@ -413,20 +390,18 @@ class CommandResultsTest extends LocalShellsTestBase {
         invalid-value    | steps: [{wait-for: {url: "https://user:password@127.0.0.1/"}}]
         wrong-file-type  | steps: [{hosts: a, file: {path: DIR/runbook.yml, state: link, src: x}}]
         unknown-variable | steps: [{hosts: a, debug: x, when: "{{ x }}"}]
-        unknown-variable | steps: [{hosts: a, id: c, command: {argv: [id], read_only: true}}, {hosts: a, debug: "{{ steps.c.code }} {{ x }}"}]
+        unknown-variable | steps: [{hosts: a, register: c, command: {argv: [id], read_only: true}}, {hosts: a, debug: "{{ x }} {{ c.rc }}"}]
         wrong-type       | steps: [{hosts: a, debug: x, when: expected}]
         wrong-type       | steps: [{hosts: a, assert: {that: expected}}]
         expression-not-allowed | steps: [{debug: x, hosts: "{{ x }}"}]
         expression-not-allowed | steps: [{include: "{{ x }}.yml"}]
         yaml-key         | steps: [{debug: {msg: {{ x }} }}]
-        unknown-field    | steps: [{debug: x, retries: 2}]
         unknown-name     | steps: [{debug: "{{ run.outcome }}"}]
-        unknown-name     | steps: [{debug: "{{ probes.missing.code }}"}]
         not-supported    | steps: [{copy: {dest: /tmp/x, content: x}, on_failure: continue}]
         not-supported    | steps: [{debug: x}]; finally: [{copy: {dest: /tmp/x, content: x}}]
         not-supported    | steps: [{debug: x}]; finally: [{hosts: a, debug: x}]
         assertion-failed | steps: [{assert: {that: inventory_hostname == "a"}}]
-        probe-failed     | steps: [{debug: x}]; probes: {p: {hosts: a, argv: ["false"]}}
+        unknown-field     | steps: [{debug: x}]; probes: {p: {hosts: a, argv: ["false"]}}
         """)
     void rejectsRunbookWithOneError(String code, String sections) throws Exception {
         var result = plan("inputs: {token: {type: secret, default: x}}\n" + sections.replace("; ", "\n"));
@@ -440,28 +415,23 @@ class CommandResultsTest extends LocalShellsTestBase {
 
     /** Only host a uses the secret, so host b must not receive the secret in order to mask it. */
     @Test
-    void masksSecretInputThatProbeOrCommandPrints() throws Exception {
+    void masksSecretInputThatCommandPrints() throws Exception {
         Files.writeString(directory.resolve("secret"), "sample-value");
         var values = Files.writeString(directory.resolve("values.yml"), "word: sample-value");
         extraVariables.add(new RunbookLoadRequest.InputArgument("@" + values, "-e"));
-        var probe = "inputs: {word: {type: secret}}\nprobes: {old: {argv: [sh, -c, 'cat DIR/secret']}}\n";
-        var steps = """
+        
+        var result = apply("""
+            inputs: {word: {type: secret}}
             steps:
-              - {id: read, command: {argv: [cat, DIR/secret], read_only: true}}
-              - debug: {msg: "{{ probes.old.stdout }} and {{ steps.read.stdout }}"}
+              - {register: read, command: {argv: [cat, DIR/secret], read_only: true}}
+              - debug: {msg: "{{ read.stdout }}"}
               - {hosts: a, command: {argv: [id], undo: [id]}, environment: {WORD: "{{ inputs.word }}"}}
-            """;
-
-        var result = apply(probe + steps);
+            """);
 
         assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
-        assertThat(messages).contains("a: ******** and ********", "b: ******** and ********");
+        assertThat(messages).contains("a: ********", "b: ********");
         assertThat(engine.store().journalPath(result.run())).content().doesNotContain("sample-value");
 
-        assertThat(plan(probe.replace("secret']", "secret >&2; false']") + steps))
-                .isInstanceOfSatisfying(
-                        PlanResult.PreflightFailure.class,
-                        failed -> assertThat(failed.problems().getFirst().summary())
-                                .endsWith(": ********"));
+        
     }
 }

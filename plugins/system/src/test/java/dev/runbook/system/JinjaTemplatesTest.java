@@ -141,7 +141,7 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
             strings = {
                 "{command: {argv: [echo, '{{ sealed }}'], read_only: true}}",
                 "{command: {argv: [echo, '{{ login | to_json }}'], read_only: true}}",
-                "{command: {argv: [pwd], read_only: true}, until: 'result.stdout == login.word'}"
+                "{command: {argv: [pwd], read_only: true}, register: result, until: 'result.stdout == login.word'}"
             })
     void rejectsVaultValueWhereItWouldBeVisible(String step) throws Exception {
         assertRejected("steps: [" + step + "]", "secret-use");

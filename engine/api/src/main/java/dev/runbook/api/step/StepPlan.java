@@ -59,15 +59,15 @@ public sealed interface StepPlan {
             return new PlannedActions(other, outputs, notes, diffs, warnings, commits, question);
         }
 
-        /** Makes the host store the result of the user-defined command under a name, to which the outputs refer. */
-        public PlannedActions withStoredResult(String name, Map<String, Object> allOutputs) {
+        /** Names the result of the user-defined command, because a later task may read that result. */
+        public PlannedActions withStoredResult(String name) {
             var storing = actions.stream()
                     .map(action -> action instanceof RunCommandAction command
                                     && command.options().isPresent()
                             ? command.withOptions(command.options().get().withResultName(name))
                             : action)
                     .toList();
-            return new PlannedActions(storing, allOutputs, notes, diffs, warnings, commits, question);
+            return new PlannedActions(storing, outputs, notes, diffs, warnings, commits, question);
         }
 
         public static Builder builder() {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * or is annotated with {@link Default}.
  *
  * <p>The supported component types are String, boolean, int, long, Duration, Path (a file on the controller),
- * SecretText, RunTimeExpression, RunTimeText and enums (written in kebab case). Records, Optionals, Lists and Maps with
+ * SecretText, EvaluatedCondition, MessageText and enums (written in kebab case). Records, Optionals, Lists and Maps with
  * String keys of these types are also supported.
  *
  * <p>Validate values in the record's compact constructor. An IllegalArgumentException is reported at the position of
@@ -41,7 +41,7 @@ public interface StepType<P extends Record> {
 
     /**
      * Returns the outputs that later steps can reference as {@code steps.<id>.<name>}. Outputs are known at planning
-     * time, except those that come from a command's result.
+     * time.
      */
     default List<StepOutputDeclaration> outputs() {
         return List.of();

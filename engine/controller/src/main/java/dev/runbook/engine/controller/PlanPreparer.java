@@ -112,10 +112,11 @@ final class PlanPreparer {
     }
 
     private PlanResult lintAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run) throws UsageException {
-        var lint = new Linter(engine.catalog()).lint(loaded);
-        if (!loaded.runbook().hasAnsibleContent() || lint.hasErrors()) {
-            return checkAndPlan(loaded, Optional.empty(), lint, run);
-        }
+        if (!loaded.runbook().hasAnsibleContent()) {
+return checkAndPlan(loaded, Optional.empty(), new Linter(engine.catalog()).lint(loaded), run);
+}
+// The interpreter lints the typed steps that it reaches.
+var lint = new Linter.LintResult(List.of(), List.of());
         var driver = new StageDriver(
                 engine, request, loaded, run, hostFacts, listener.isProbeExecutionAllowed(), new ResultsFile());
         PlanResult result = null;

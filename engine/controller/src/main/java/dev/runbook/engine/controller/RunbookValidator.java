@@ -33,8 +33,11 @@ public record RunbookValidator(Catalog catalog) {
         }
         var loaded = checked.loaded().get();
         var problems = new LinkedHashSet<>(checked.problems());
-        problems.addAll(new Linter(catalog).lint(loaded).problems());
-        if (loaded.runbook().hasAnsibleContent() && checked.missingInputs().isEmpty()) {
+        if (!loaded.runbook().hasAnsibleContent() || !checked.missingInputs().isEmpty()) {
+problems.addAll(new Linter(catalog).lint(loaded).problems());
+} else {
+// The loader has checked the expressions of a runbook. Their values need an inventory.
+boolean checksValues = loaded.runbook().play().isEmpty() || !request.inventories().isEmpty();
             var secrets = new SecretResolver(loaded.inventory(), Secrets.NONE);
             var run = new RunIdentity("validate", "", Instant.EPOCH, Path.of(""));
             var found = new ArrayList<Problem>();
@@ -67,7 +70,8 @@ public record RunbookValidator(Catalog catalog) {
                     case Progress.EscalationNeeded() -> throw new IllegalStateException("simulated hosts need no sudo");
                 }
             }
-            found.forEach(problem ->
+            found.removeIf(problem -> !checksValues && HOST_DEPENDENT_CODES.contains(problem.code()));
+found.forEach(problem ->
                     problems.add(HOST_DEPENDENT_CODES.contains(problem.code()) ? problem.asWarning() : problem));
         }
         return new RunbookLoader.ValidationResult(Optional.of(loaded), checked.missingInputs(), List.copyOf(problems));

@@ -3,7 +3,6 @@ package dev.runbook.engine.language;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.formats.yaml.YamlValue;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -41,19 +40,6 @@ public enum Concealment {
                 .anyMatch(name -> parameters.get(name) instanceof YamlValue.Scalar text && text.isTemplate());
     }
 
-    /** Returns whether a step of a runbook, or any step in a block, {@linkplain #mayWriteLoopItem(Map, String) may write the item}. */
-    static boolean mayWriteLoopItem(YamlValue step) {
-        return switch (step) {
-            case YamlValue.Scalar _ -> false;
-            case YamlValue.Sequence list -> list.items().stream().anyMatch(Concealment::mayWriteLoopItem);
-            case YamlValue.Mapping mapping -> {
-                var fields = new HashMap<String, YamlValue>();
-                mapping.entries().forEach(entry -> fields.put(entry.name(), entry.value()));
-                yield mayWriteLoopItem(fields, "item")
-                        || fields.values().stream().anyMatch(Concealment::mayWriteLoopItem);
-            }
-        };
-    }
 
     /** Returns a problem of the task without the source line and the values that must be hidden. */
     public Problem applyTo(Problem problem) {

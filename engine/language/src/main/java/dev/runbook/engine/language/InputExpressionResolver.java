@@ -9,7 +9,6 @@ import dev.runbook.engine.language.expression.ExpressionTemplateParser;
 import dev.runbook.engine.language.expression.ScalarFormatter;
 import dev.runbook.engine.language.expression.Template;
 import dev.runbook.engine.language.expression.VariableDefinition;
-import dev.runbook.engine.language.inventory.InventoryHost;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +24,7 @@ record InputExpressionResolver(
         List<InputDeclaration> declared,
         Map<String, Object> values,
         Consumer<Problem> problems) {
-    static final Set<String> KEYS = Set.of("name", "hosts", "timeout", "serial", "delegate_to", "notify");
+    static final Set<String> KEYS = Set.of("name", "hosts", "timeout", "serial", "delegate_to");
 
     /** Returns whether a YAML scalar contains a valid expression that depends on a value that is not known yet. */
     boolean dependsOnUnknownValue(Scalar scalar) {
@@ -114,9 +113,6 @@ record InputExpressionResolver(
         return ExpressionScope.ofInputs(values);
     }
 
-    ExpressionScope createScope(InventoryHost host) {
-        return new ExpressionScope(host, values, Map.of(), "");
-    }
 
     private Optional<Scalar> reportProblem(Problem problem) {
         problems.accept(problem);

@@ -1,5 +1,8 @@
 package dev.runbook.engine.language;
 
+import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.language.expression.ExpressionType;
+import java.util.Optional;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
@@ -14,7 +17,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -22,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * The names that are visible at one point of a runbook file. Variables belong to the step or block that defines them.
- * Step IDs belong to the whole file, or to one iteration of a loop.
+ * Step IDs belong to the whole file.
  */
 final class NameScope {
     private final Map<String, Declaration> values;
@@ -32,7 +34,7 @@ final class NameScope {
     /**
      * The IDs and the outputs of the steps that have been parsed so far.
      *
-     * @param suffix the text that makes the step IDs unique among all included files and loop iterations
+     * @param suffix the text that makes the step IDs unique among all included files 
      * @param inFile all step IDs in the file, including the IDs of later steps
      */
     private record StepIds(
@@ -67,7 +69,7 @@ final class NameScope {
                 .flatMap(step -> step instanceof Mapping mapping ? mapping.entries().stream() : Stream.empty())
                 .flatMap(entry -> switch (entry.value()) {
                     case Scalar id when entry.name().equals("id") -> Stream.of(id.text());
-                    case Sequence block when entry.name().equals("block") -> streamStepIds(block.items());
+                    case Sequence block when entry.name().matches("block|rescue|always") -> streamStepIds(block.items());
                     case YamlValue _ -> Stream.empty();
                 });
     }
@@ -84,44 +86,45 @@ final class NameScope {
         return new NameScope(inventory, extended, ids);
     }
 
-    /** Returns the scope of one loop iteration, whose step IDs do not collide with those of other iterations. */
-    NameScope enterIteration(VariableDefinition item, String idSuffix) {
-        return with("vars.item", item).withSeparateIds(idSuffix);
-    }
+/** Returns the scope of a step with a loop. The interpreter provides the item. */
+NameScope withLoopItem() {
+var unknown = VariableDefinition.ofUnknownValue(new ExpressionType.DynamicType());
+return with("vars.item", new VariableDefinition(unknown.type(), Set.of("vars.item", VariableDefinition.UNKNOWN_REFERENCE), unknown.evaluator()));
+}
 
-    /**
-     * Declares each output of a step in a loop as a list. The list has one item for each iteration in which the step
-     * ran.
-     *
-     * @param sample the name scope of any iteration, or of the placeholder iteration of an empty loop
-     */
-    void declareLoopOutputs(NameScope sample, List<NameScope> iterations) {
-        sample.ids.used().forEach(ids.used()::putIfAbsent);
-        ids.invalid().addAll(sample.ids.invalid());
-        for (var name : sample.ids.outputs().keySet()) {
-            var values = iterations.stream()
-                    .flatMap(iteration ->
-                            Stream.ofNullable(iteration.ids.outputs().get(name)))
-                    .map(Declaration::definition)
-                    .toList();
-            ids.outputs()
-                    .putIfAbsent(
-                            name,
-                            new Declaration(
-                                    VariableDefinition.ofLoopOutputs(values),
-                                    0,
-                                    Objects.requireNonNull(sample.ids.outputs().get(name))
-                                            .atRunTime()));
-        }
-    }
+/** Registers the ID of a step or an include. Returns empty if there is none, or after reporting an error. */
+Optional<String> readId(Mapping step, Consumer<Problem> problems) {
+return YamlMappingReader.withoutExpressions(step, "a step", problems).readString("id").filter(id -> registerId(id, problems)).map(Scalar::text);
+}
+
+/** Declares the outputs of a step with an ID, and returns the ID under which the planner stores them. */
+Optional<String> declareStep(Mapping step, int index, Catalog catalog, Consumer<Problem> problems) {
+var declared = readId(step, problems);
+if (declared.isEmpty()) {
+return declared;
+}
+var id = declared.get();
+var type = step.keys().stream().flatMap(key -> catalog.find(key).stream()).findFirst();
+if (type.isEmpty() || step.keys().stream().anyMatch(TaskSyntax::isLoop)) {
+markStepInvalid(id);
+return Optional.empty();
+}
+for (var output : type.get().outputs()) {
+var definition = VariableDefinition.ofScopeVariable(new ExpressionType.StaticType(output.type(), false), "steps." + id + ids.suffix() + "." + output.name(), "steps." + id + "." + output.name());
+declareOutput(id, output.name(), new Declaration(definition, index + 1));
+}
+return Optional.of(id + ids.suffix());
+}
 
     /** Registers a step ID. Returns false and reports a problem if the ID is invalid or already used. */
-    boolean registerId(Scalar id, Consumer<Problem> problems) {
+    private boolean registerId(Scalar id, Consumer<Problem> problems) {
         if (!RunbookKeywords.checkName(id, "a step", problems)) {
             return false;
         }
         var first = ids.used().putIfAbsent(id.text(), id);
-        if (first != null) {
+        // A file of tasks can be included more than once.
+boolean isDuplicate = first != null && !first.position().equals(id.position());
+if (isDuplicate) {
             problems.accept(Problem.at(
                     id.position(),
                     "duplicate-id",
@@ -129,13 +132,9 @@ final class NameScope {
                             + first.position().line(),
                     "use a unique ID for each step"));
         }
-        return first == null;
+        return !isDuplicate;
     }
 
-    /** Returns the ID under which the planner stores the outputs of a step. */
-    String qualifyId(String id) {
-        return id + ids.suffix();
-    }
 
     void declareOutput(String id, String output, Declaration declaration) {
         ids.outputs().put("steps." + id + "." + output, declaration);
@@ -156,19 +155,7 @@ final class NameScope {
         var later = new HashSet<>(ids.inFile());
         later.removeAll(ids.used().keySet());
         return new ExpressionTemplateParser(
-                new VariableDeclarations(all, ids.invalid(), later, inventory), false, problems);
+                new VariableDeclarations(all, ids.invalid(), later, inventory), problems);
     }
 
-    /** Returns a scope for steps that are expanded more than once, so that their IDs do not collide. */
-    NameScope withSeparateIds(String idSuffix) {
-        return new NameScope(
-                inventory,
-                values,
-                new StepIds(
-                        idSuffix,
-                        ids.inFile(),
-                        new HashMap<>(ids.used()),
-                        new HashSet<>(ids.invalid()),
-                        new HashMap<>(ids.outputs())));
-    }
 }

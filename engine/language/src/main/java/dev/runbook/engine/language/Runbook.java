@@ -1,5 +1,6 @@
 package dev.runbook.engine.language;
 
+import java.util.Optional;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,8 +12,9 @@ import java.util.List;
  * @param strategy whether hosts wait for each other between steps
  * @param requiredHosts the hosts that must all take part, from the runbook and the files that it includes
  * @param suppressions the lint rules that are suppressed for the whole runbook
- * @param steps the steps, with blocks, loops and includes expanded
+ * @param steps the steps, with blocks and includes expanded
  * @param includedFiles the absolute paths of the other files that define the runbook
+ * @param play the tasks for the interpreter. Empty for a playbook, and if {@code steps} can be planned as they are.
  * @param finalSteps the steps under {@code finally}
  * @param usesHostFacts whether an expression or a template may read a host fact
  */
@@ -26,7 +28,7 @@ public record Runbook(
         List<LintRuleSuppression> suppressions,
         List<Step> steps,
         List<Path> includedFiles,
-        List<Step> finalSteps,
+        Optional<RunbookPlay> play, List<Step> finalSteps,
         boolean usesHostFacts) {
     /** The execution strategy, with the same meaning as in Ansible. */
     public enum ExecutionStrategy {
@@ -45,9 +47,9 @@ public record Runbook(
         finalSteps = List.copyOf(finalSteps);
     }
 
-    /** Returns whether the runbook is a playbook or includes a role, and has yet to be expanded. */
+    /** Returns whether the runbook has tasks that the interpreter has yet to turn into steps. */
     public boolean hasAnsibleContent() {
-        return steps.stream().anyMatch(step -> AnsibleContent.of(step).isPresent());
+        return play.isPresent() || steps.stream().anyMatch(step -> AnsibleContent.of(step).isPresent());
     }
 
     public Runbook withSteps(List<Step> others, List<Path> files) {
@@ -60,8 +62,7 @@ public record Runbook(
                 inputs,
                 suppressions,
                 others,
-                files,
-                finalSteps,
+                files, Optional.empty(), finalSteps,
                 usesHostFacts);
     }
 }

@@ -29,9 +29,7 @@ public final class RunbookKeywords {
             "on_failure",
             "allow",
             "vars",
-            "loop",
-            "delegate_to",
-            "notify");
+            "delegate_to");
     public static final List<String> RUNBOOK_KEYS = List.of(
             "name",
             "description",
@@ -49,13 +47,17 @@ public final class RunbookKeywords {
             "finally",
             "outputs");
     public static final List<String> STEP_KEYS = withCommonKeys("id", "if_present");
-    public static final List<String> BLOCK_KEYS = withCommonKeys("block", "serial", "environment");
-    public static final List<String> INCLUDE_KEYS = withCommonKeys("include", "with", "id", "serial", "environment");
-    public static final List<String> ROLE_KEYS =
-            List.of(AnsibleContent.ROLE, "name", "hosts", "when", "tags", "vars", "loop");
-    public static final List<String> META_KEYS = List.of("meta", "name", "hosts", "when", "tags");
+    
+/** The keys of a task with an Ansible module that the loader evaluates. */
+public static final List<String> MODULE_KEYS = withCommonKeys("environment");
+
+public static final List<String> BLOCK_KEYS = withCommonKeys("block", "rescue", "always", "serial", "environment", "notify", "ignore_errors", "no_log");
+    public static final List<String> INCLUDE_KEYS = withCommonKeys("include", "with", "id", "serial", "environment", "notify");
+    
+/** The keywords of Ansible that a typed step accepts in addition to {@link #STEP_KEYS}. The interpreter evaluates them. */
+public static final List<String> TASK_KEYS = List.of("loop", "loop_control", "register", "notify", "listen", "until", "retries", "delay", "changed_when", "failed_when", "ignore_errors", "no_log", "diff");
     /** The step parameters that are written at the same YAML level as the step type, as in Ansible. */
-    public static final List<String> PARAMETER_KEYS = List.of("environment", "retries", "delay", "until", "no_log");
+    public static final List<String> PARAMETER_KEYS = List.of("environment", "retries", "delay", "no_log");
 
     public static final List<String> SUPPRESSION_KEYS = List.of("rule", "reason");
     public static final Map<String, ValueType> INPUT_TYPES = Map.of(
@@ -103,7 +105,7 @@ public final class RunbookKeywords {
 
     /** Returns whether a key has a meaning of its own in a list of steps, and so cannot name a step type. */
     public static boolean isStepKeyword(String key) {
-        return Stream.of(STEP_KEYS, BLOCK_KEYS, INCLUDE_KEYS, PARAMETER_KEYS, META_KEYS, ROLE_KEYS, List.of("listen"))
+        return Stream.of(STEP_KEYS, BLOCK_KEYS, INCLUDE_KEYS, PARAMETER_KEYS, TASK_KEYS, List.of("meta", "include_role"))
                 .anyMatch(keys -> keys.contains(key));
     }
 }

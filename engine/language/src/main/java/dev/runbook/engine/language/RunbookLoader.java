@@ -57,14 +57,15 @@ public final class RunbookLoader {
 
         Set<Problem> found = new LinkedHashSet<>(loaded.warnings());
         var noValues = new CommandLineValues(List.of(), request.environment(), found::add);
-        var read = new RunbookReader(catalog, request.environment(), noValues, inventory, loaded.limit(), found::add)
+        var read = new RunbookReader(catalog, request.environment(), noValues, inventory, found::add)
                 .reparse(request.runbook(), loaded.inputs());
         var problems = sortProblems(found);
         return read.isEmpty() || problems.stream().anyMatch(Problem::isError)
                 ? new RunbookLoadResult.LoadFailure(problems, Optional.empty())
                 : new RunbookLoadResult.LoadedRunbook(
                         read.get().runbook(),
-                        inventory,
+// The interpreter gathers its own facts, which a `setup` task can refresh.
+read.get().runbook().play().isPresent() ? loaded.inventory() : inventory,
                         loaded.inputs(),
                         loaded.limit(),
                         loaded.tags(),
@@ -162,7 +163,7 @@ public final class RunbookLoader {
         var inventory = loadInventory(request.withVariablesNextToRunbook(), provided, inventoryProblems);
         found.addAll(inventoryProblems);
         var limit = request.limit().flatMap(text -> new HostPatternParser(found::add).parseArgument(text));
-        var read = new RunbookReader(catalog, request.environment(), provided, inventory, limit, found::add)
+        var read = new RunbookReader(catalog, request.environment(), provided, inventory, found::add)
                 .read(request.runbook());
         read.ifPresent(parsed -> {
             if (parsed.runbook().usesHostFacts()) {
@@ -174,7 +175,7 @@ public final class RunbookLoader {
             if (!request.inventories().isEmpty() && isInventoryComplete(inventory, inventoryProblems)) {
                 checks.checkHosts(parsed, inventory, limit, request.tags());
             }
-            if (found.stream().noneMatch(Problem::isError) && !parsed.runbook().hasAnsibleContent()) {
+            if (found.stream().noneMatch(Problem::isError) && parsed.runbook().steps().stream().noneMatch(AnsibleContent::includesTasks)) {
                 checks.checkTags(parsed.runbook(), request.tags());
             }
         });

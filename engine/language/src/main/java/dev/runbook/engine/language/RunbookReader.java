@@ -25,7 +25,7 @@ record RunbookReader(
         InvocationEnvironment environment,
         CommandLineValues commandLine,
         Inventory inventory,
-        Optional<HostPattern> limit,
+        
         Consumer<Problem> problems) {
 
     /**
@@ -62,7 +62,7 @@ record RunbookReader(
             RunbookFile file, RunbookFiles files, Function<DeclaredInputs, Map<String, Object>> values) {
         var playbook = file.root().findMappingEntry(AnsibleContent.PLAYBOOK);
         if (playbook.isPresent() && file.root().entries().size() == 1) {
-            var step = AnsibleContent.createStep(0, playbook.get(), Optional.empty(), StepSettings.DEFAULTS);
+            var step = AnsibleContent.createStep(0, playbook.get(), StepSettings.DEFAULTS);
             var runbook = new Runbook(
                     file.name(),
                     file.name(),
@@ -72,7 +72,7 @@ record RunbookReader(
                     List.of(),
                     List.of(),
                     List.of(step),
-                    List.of(),
+                    List.of(), Optional.empty(),
                     List.of(),
                     false);
             return new ParsedRunbook(runbook, Map.of(), Optional.empty(), Set.of());
@@ -84,7 +84,7 @@ record RunbookReader(
         var declarations = inputs.declareInputs(RunbookReader::defineInput);
         Function<NameScope, InputExpressionResolver> resolvers = scope -> new InputExpressionResolver(
                 scope.createTemplateReader(problems), inputs.declarations(), inputValues, problems);
-        var expander = new StepExpander(catalog, binder, files, index, limit, resolvers, problems);
+        var expander = new StepExpander(catalog, binder, files, index, resolvers, problems);
         var names = expander.createFileScope(file, declarations);
         var resolver = resolvers.apply(names);
         var keys = new YamlMappingReader(file.root(), "a runbook", Optional.of(resolver), problems);
@@ -97,8 +97,8 @@ record RunbookReader(
                         ? StepSettings.DEFAULTS.withHosts(hosts)
                         : StepSettings.DEFAULTS,
                 variables);
-        expander.finishHandlers();
-        var finalExpander = new StepExpander(catalog, binder, files, index, limit, resolvers, problems);
+        
+        var finalExpander = new StepExpander(catalog, binder, files, index, resolvers, problems);
         finalExpander.expandFinally(file, finalExpander.createFileScope(file, declarations));
         finalExpander
                 .steps()
@@ -113,7 +113,7 @@ record RunbookReader(
                 inputs.declarations(),
                 keys.readSuppressions(),
                 expander.steps(),
-                files.includedFiles(),
+                files.includedFiles(), expander.finishPlay(),
                 finalExpander.steps(),
                 index.usesFacts());
         return new ParsedRunbook(runbook, inputValues, hosts, expander.patterns());

@@ -15,14 +15,13 @@ import java.util.Set;
  *
  * @param index the zero-based position in the runbook, after blocks, loops and includes are expanded
  * @param name the declared name, or the name of the step type
- * @param id the key of the step's outputs. In a loop or an included file, this is the declared ID with a suffix.
+ * @param id the key of the step's outputs. In an included file, this is the declared ID with a suffix.
  * @param hosts the step's host pattern, or the runbook's if the step has none
  * @param delegate selects the host that executes the step on behalf of each of the step's hosts
  * @param runOnce whether the step runs only on its first host
  * @param ifPresent whether the step skips a host that lacks the component on which it acts, instead of failing the plan
  * @param suppressions the lint rules that are suppressed for this step
  * @param blocks the blocks and includes that enclose the step, outermost first
- * @param handler the call of the handler to which the step belongs, or empty for an ordinary step
  */
 public record Step(
         int index,
@@ -39,8 +38,7 @@ public record Step(
         List<LintRuleSuppression> suppressions,
         StepInvocation<?> call,
         List<StepBlock> blocks,
-        SourcePosition position,
-        Optional<HandlerCall> handler) {
+        SourcePosition position) {
     /** Specifies what happens if a step fails before the run reaches its commit step. */
     public enum FailurePolicy {
         /** A step failure rolls back the run. */
@@ -71,23 +69,4 @@ public record Step(
         return blocks.stream().filter(block -> block.serial().isPresent()).findFirst();
     }
 
-    Step withPlacement(int otherIndex, Optional<HandlerCall> otherHandler) {
-        return new Step(
-                otherIndex,
-                name,
-                id,
-                hosts,
-                delegate,
-                when,
-                timeout,
-                runOnce,
-                ifPresent,
-                tags,
-                onFailure,
-                suppressions,
-                call,
-                blocks,
-                position,
-                otherHandler);
-    }
 }

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
  * A group of consecutive steps, written as {@code block} or {@code include}. Blocks are flattened when the runbook is
  * loaded, and each step lists the blocks that enclose it.
  *
- * @param number distinguishes the blocks of a runbook, including the iterations of a loop over the same block
+ * @param number distinguishes the blocks of a runbook
  * @param hosts the hosts of the steps in the block that do not specify their own
  * @param serial the number of hosts in each batch, or empty if all hosts run the block together
  */

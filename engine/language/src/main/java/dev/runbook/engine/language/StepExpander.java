@@ -1,10 +1,9 @@
 package dev.runbook.engine.language;
 
+import java.util.HashSet;
+import java.util.Collection;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.SourcePosition;
-import dev.runbook.api.step.HostStateFlag;
-import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
@@ -13,15 +12,9 @@ import dev.runbook.engine.language.ansible.AnsibleEquivalents;
 import dev.runbook.engine.language.bind.InheritedEnvironment;
 import dev.runbook.engine.language.bind.StepParameterBinder;
 import dev.runbook.engine.language.catalog.Catalog;
-import dev.runbook.engine.language.expression.EvaluationResult;
-import dev.runbook.engine.language.expression.ExpressionScope;
-import dev.runbook.engine.language.expression.ExpressionType;
 import dev.runbook.engine.language.expression.InventoryIndex;
-import dev.runbook.engine.language.expression.ParameterBindingResult;
 import dev.runbook.engine.language.expression.VariableDeclarations.Declaration;
 import dev.runbook.engine.language.expression.VariableDefinition;
-import dev.runbook.engine.language.inventory.Inventory;
-import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -29,22 +22,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
-/** Expands the blocks, loops and includes of a runbook into a flat list of steps. */
+/**
+ * Reads and checks the steps, blocks and includes of a runbook. It evaluates no loop, condition or notification. The
+ * result is a play for the interpreter, and the same steps as a flat list.
+ */
 final class StepExpander {
-    /** The maximum number of loop iterations and includes in a runbook. A plan cannot have more steps than this. */
+    /** The maximum number of includes in a runbook. Nested includes can multiply. */
     private static final int MAX_EXPANSIONS = 1000;
 
     private final Catalog catalog;
     private final StepParameterBinder binder;
     private final RunbookFiles files;
     private final InventoryIndex variables;
-    private final Inventory inventory;
-    private final Optional<HostPattern> limit;
+    
     private final Function<NameScope, InputExpressionResolver> resolvers;
     private final Consumer<Problem> problems;
 
@@ -55,15 +48,16 @@ final class StepExpander {
     /** The index of the next step. Invalid steps also use up an index, so it can exceed the number of valid steps. */
     private int nextIndex;
 
-    private final HandlerRegistry handlers;
+    /** The tasks of the list that is being read. */
+private List<RunbookPlay.Node> nodes = new ArrayList<>();
 
-    /** The handler whose steps are being expanded. */
-    private Optional<HandlerCall> currentHandler = Optional.empty();
+private final List<RunbookPlay.Node> handlers = new ArrayList<>();
 
-    /** Whether the steps that are being expanded are only validated, and then discarded. */
-    private boolean isValidatingOnly;
+/** The keys that only the interpreter can evaluate. */
+private final List<Scalar> interpretedKeys = new ArrayList<>();
 
-    private int blockCount;
+    private boolean hasInvalidStep;
+private int blockCount;
     private int expansionCount;
 
     /** The current file, visible variables and inherited settings at one point in a runbook. */
@@ -75,21 +69,20 @@ final class StepExpander {
             StepParameterBinder binder,
             RunbookFiles files,
             InventoryIndex variables,
-            Optional<HostPattern> limit,
+            
             Function<NameScope, InputExpressionResolver> resolvers,
             Consumer<Problem> problems) {
         this.catalog = catalog;
         this.binder = binder;
         this.files = files;
         this.variables = variables;
-        this.inventory = variables.inventory();
-        this.limit = limit;
+        
         this.resolvers = resolvers;
         this.problems = problems;
-        this.handlers = new HandlerRegistry(inventory, problems);
+        
     }
 
-    /** Returns the valid runbook steps that have been produced so far by expanding blocks, loops and includes. */
+    /** Returns the valid runbook steps that have been produced so far by expanding blocks and includes. */
     List<Step> steps() {
         return steps;
     }
@@ -116,7 +109,7 @@ final class StepExpander {
         return binder.bindEnvironment(owner, inherited, names.createTemplateReader(problems), nextIndex);
     }
 
-    /** Flattens the blocks, loops and includes of a runbook file and returns the file's outputs. */
+    /** Flattens the blocks and includes of a runbook file and returns the file's outputs. */
     Map<String, VariableDefinition> expandFile(
             RunbookFile file, NameScope names, StepSettings settings, InheritedEnvironment environment) {
         var resolver = resolvers.apply(names);
@@ -127,112 +120,50 @@ final class StepExpander {
                 ? applyBlockSettings(file.root(), settings, names)
                 : settings;
         var context = new ExpansionContext(file, names, inFile, environment);
-        var defined = handlers.read(context, resolver);
-        if (!isValidatingOnly) {
-            handlers.register(defined);
-        }
-        expandStepList(file.root(), "steps", "runbook", context);
-        flushAtEndOfBatch(settings, inFile);
-        var anyHosts = settings.hosts().orElseGet(HostPattern::all);
-        for (var handler : defined) {
-            var call = new HandlerCall(handler.number(), nextIndex, Set.of(), anyHosts, Optional.empty());
-            validateOnly(() -> expandHandler(handler, call, StepSettings.DEFAULTS.withHosts(Optional.of(anyHosts))));
-        }
-        return new UntypedValueParser(nextIndex, problems).readOutputs(file.root(), names);
+        var tasks = readStepList(file.root(), "steps", "runbook", context);
+if (file.root().findMappingEntry("serial").isPresent()) {
+nodes.add(new RunbookPlay.Block(TaskSyntax.filter(file.root(), _ -> false), inFile.blocks().getLast(), tasks, List.of(), List.of()));
+} else {
+nodes.addAll(tasks);
+}
+readHandlers(context);
+return new UntypedValueParser(nextIndex, problems).readOutputs(file.root(), names);
     }
 
-    /** Adds the handlers that are pending at the end of the runbook, and reports notifications that reach no handler. */
-    void finishHandlers() {
-        flushAtEndOfPlay(StepSettings.DEFAULTS);
-        handlers.reportUnknownTopics();
-        handlers.reportPendingNotifications();
-    }
+/** Reads the handlers of a file. Like those of a role, they precede the handlers of the including file. */
+private void readHandlers(ExpansionContext file) {
+var root = file.file().root();
+var section = YamlMappingReader.withoutExpressions(root, "a runbook", problems).find("handlers");
+if (section.isEmpty() || (section.get() instanceof Sequence list && list.items().isEmpty())) {
+return;
+}
+int count = steps.size();
+var settings = StepSettings.DEFAULTS.withHosts(Optional.of(HostPattern.all())).withSuppressions(file.settings().suppressions());
+boolean usesAllHosts = patterns.contains(HostPattern.all());
+handlers.addAll(readStepList(root, "handlers", "runbook", new ExpansionContext(file.file(), file.names(), settings, file.environment())));
+// Only the interpreter knows where and on which hosts a handler runs.
+steps.subList(count, steps.size()).clear();
+if (!usesAllHosts) {
+patterns.remove(HostPattern.all());
+}
+}
 
-    /** Flushes the handlers if a block that has just been expanded is serial, because each batch is like a play. */
-    private void flushAtEndOfBatch(StepSettings outside, StepSettings inside) {
-        if (inside.blocks().size() > outside.blocks().size()
-                && inside.blocks().getLast().serial().isPresent()) {
-            flushAtEndOfPlay(inside);
-        }
-    }
+/** Checks the play and returns it. Returns empty if the interpreter would only pass the steps on. */
+Optional<RunbookPlay> finishPlay() {
+if (interpretedKeys.isEmpty() && handlers.isEmpty()) {
+return Optional.empty();
+}
+var play = new RunbookPlay(List.copyOf(nodes), List.copyOf(handlers));
+new HandlerNameCheck(problems).check(play, hasInvalidStep);
+return Optional.of(play);
+}
 
-    /** Ansible flushes after {@code tasks} and after {@code post_tasks}, so a handler can notify an earlier handler. */
-    private void flushAtEndOfPlay(StepSettings settings) {
-        flushHandlers(settings);
-        flushHandlers(settings);
-    }
 
-    private void flushHandlers(StepSettings flush) {
-        if (isValidatingOnly || currentHandler.isPresent()) {
-            return;
-        }
-        var flushed = flush.hosts().orElseGet(HostPattern::all);
-        for (var handler : handlers.listHandlers()) {
-            var notifiers = handlers.takeNotifiers(handler, flushed, flush.when());
-            var indexes = notifiers.stream().map(Step::index).collect(Collectors.toSet());
-            var tags = notifiers.stream()
-                    .flatMap(step -> step.tags().stream())
-                    .collect(Collectors.toCollection(TreeSet::new));
-            handlers.findNotifiedHosts(notifiers, flushed)
-                    .ifPresent(hosts -> expandHandler(
-                            handler,
-                            new HandlerCall(handler.number(), nextIndex, indexes, hosts, flush.when()),
-                            flush.forHandler(hosts, tags)));
-        }
-    }
 
-    private void expandHandler(HandlerRegistry.Handler handler, HandlerCall call, StepSettings settings) {
-        if (tryCountExpansion(handler.body().position())) {
-            var outer = currentHandler;
-            var file = handler.context();
-            currentHandler = Optional.of(call);
-            expandItem(
-                    handler.body(),
-                    new ExpansionContext(
-                            file.file(),
-                            file.names().withSeparateIds(createIdSuffix()),
-                            settings.withSuppressions(file.settings().suppressions()),
-                            file.environment()));
-            currentHandler = outer;
-        }
-    }
 
-    private void expandMeta(Mapping mapping, ExpansionContext context) {
-        var settings = readBlockOrIncludeSettings(mapping, "a meta step", RunbookKeywords.META_KEYS, context);
-        var action = mapping.findMappingEntry("meta").orElseThrow().value();
-        if (!(action instanceof Scalar scalar && scalar.text().equals("flush_handlers"))) {
-            problems.accept(Problem.at(
-                    action.position(),
-                    "not-supported",
-                    "the only meta action is flush_handlers",
-                    "use `when` to skip steps or hosts"));
-        }
-        settings.hosts().ifPresent(patterns::add);
-        rejectInHandler("meta", mapping.position());
-        flushHandlers(settings);
-    }
 
-    private void rejectInHandler(String type, SourcePosition position) {
-        if (currentHandler.isPresent()) {
-            problems.accept(Problem.at(
-                    position,
-                    "not-supported",
-                    "a handler cannot contain a " + type + " step",
-                    "move the step to \"steps\""));
-        }
-    }
 
-    /** Reports the problems of an expansion without adding its steps to the runbook. */
-    private void validateOnly(Runnable expansion) {
-        var size = steps.size();
-        var index = nextIndex;
-        var wasValidatingOnly = isValidatingOnly;
-        isValidatingOnly = true;
-        expansion.run();
-        isValidatingOnly = wasValidatingOnly;
-        steps.subList(size, steps.size()).clear();
-        nextIndex = index;
-    }
+
 
     /** Expands the steps in the {@code finally} section, which run on the runbook controller. */
     void expandFinally(RunbookFile file, NameScope names) {
@@ -246,11 +177,24 @@ final class StepExpander {
                             names.with("run.outcome", FinallyStepValidator.OUTCOME),
                             StepSettings.DEFAULTS.withHosts(Optional.of(FinallyStepValidator.CONTROLLER)),
                             InheritedEnvironment.NONE));
-            handlers.reportUnknownTopics();
+            for (var key : interpretedKeys) {
+if (TaskSyntax.KEYWORDS.contains(key.text()) || TaskSyntax.isLoop(key.text()) || key.text().matches("rescue|always")) {
+problems.accept(Problem.at(key.position(), "not-supported", "\"" + key.text() + "\" cannot be used under \"finally\"", "remove the key, or move the step to the \"always\" section of a block"));
+}
+}
         }
     }
 
-    private void expandStepList(Mapping owner, String key, String noun, ExpansionContext context) {
+    private List<RunbookPlay.Node> readStepList(Mapping owner, String key, String noun, ExpansionContext context) {
+var outer = nodes;
+nodes = new ArrayList<>();
+expandStepList(owner, key, noun, context);
+var read = List.copyOf(nodes);
+nodes = outer;
+return read;
+}
+
+private void expandStepList(Mapping owner, String key, String noun, ExpansionContext context) {
         var keys = YamlMappingReader.withoutExpressions(owner, "a " + noun, problems);
         var value = keys.find(key);
         if (value.orElse(null) instanceof Sequence list && !list.items().isEmpty()) {
@@ -270,199 +214,131 @@ final class StepExpander {
 
     private void expandItem(YamlValue item, ExpansionContext context) {
         if (item instanceof Mapping mapping) {
-            mapping.findMappingEntry("loop")
-                    .ifPresentOrElse(
-                            loop -> expandLoop(mapping, loop.value(), context),
-                            () -> expandStepOrBlock(mapping, context));
+            expandStepOrBlock(mapping, context);
         } else {
             problems.accept(
                     Problem.at(item.position(), "wrong-type", "a step must be a mapping, not " + item.describe(), ""));
         }
     }
 
-    private void expandLoop(Mapping mapping, YamlValue loop, ExpansionContext context) {
-        // As in Ansible, the list can use the variables of its own step. Each iteration reports their problems.
-        var names = new UntypedValueParser(nextIndex, _ -> {}).readVariables(mapping, context.names());
-        var iterations = new LoopReader(
-                        resolvers.apply(names), nextIndex, Concealment.mayWriteLoopItem(mapping), problems)
-                .read(loop, () -> findLoopHosts(mapping, context));
-        List<NameScope> scopes = new ArrayList<>();
-        for (var iteration : iterations) {
-            if (!tryCountExpansion(loop.position())) {
-                break;
-            }
-            scopes.add(expandIteration(mapping, iteration, context));
-        }
-        var sample = scopes.isEmpty() ? validateEmptyLoopBody(mapping, context) : scopes.getFirst();
-        context.names().declareLoopOutputs(sample, scopes);
-    }
 
-    private NameScope expandIteration(Mapping mapping, LoopReader.Iteration iteration, ExpansionContext context) {
-        var names = context.names().enterIteration(iteration.item(), createIdSuffix());
-        expandStepOrBlock(
-                mapping,
-                new ExpansionContext(
-                        context.file(), names, context.settings().inIteration(iteration), context.environment()));
-        return names;
-    }
 
-    /** Validates the body of a loop that has no iterations, without adding its steps to the runbook. */
-    private NameScope validateEmptyLoopBody(Mapping mapping, ExpansionContext context) {
-        var names = new ArrayList<NameScope>();
-        validateOnly(() -> names.add(expandIteration(mapping, LoopReader.PLACEHOLDER, context)));
-        return names.getFirst();
-    }
 
-    /** Returns the hosts on which a loop may run, or empty if there is no inventory or the host pattern is invalid. */
-    private Optional<List<InventoryHost>> findLoopHosts(Mapping mapping, ExpansionContext context) {
-        var names = context.names().with("vars.item", LoopReader.PLACEHOLDER.item());
-        var resolver = resolvers.apply(new UntypedValueParser(nextIndex, problems).readVariables(mapping, names));
-        var keys = new YamlMappingReader(mapping, "a step", Optional.of(resolver), problems);
-        var settings =
-                new StepParser(catalog, binder, resolver, problems).readSettings(keys, context.settings(), nextIndex);
-        if (inventory.hosts().isEmpty()) {
-            return Optional.empty();
-        }
-        return settings.hosts()
-                .map(pattern -> pattern.selectHostsWithinLimit(inventory, limit).stream()
-                        .filter(host -> !isSkippedByWhenCondition(settings, resolver.createScope(host)))
-                        .toList());
-    }
 
-    private static boolean isSkippedByWhenCondition(StepSettings settings, ExpressionScope scope) {
-        return settings.when()
-                .filter(condition -> !condition.references().contains("run.id"))
-                .map(condition -> condition.evaluate(scope).equals(new ParameterBindingResult.BoundValue<>(false)))
-                .orElse(false);
-    }
 
     private void expandStepOrBlock(Mapping mapping, ExpansionContext outer) {
-        var names = new UntypedValueParser(nextIndex, problems).readVariables(mapping, outer.names());
+        boolean hasLoop = mapping.keys().stream().anyMatch(TaskSyntax::isLoop);
+var names = new UntypedValueParser(nextIndex, problems).readVariables(mapping, hasLoop ? outer.names().withLoopItem() : outer.names());
         var context = new ExpansionContext(outer.file(), names, outer.settings(), outer.environment());
         if (mapping.findMappingEntry("block").isPresent()) {
             expandBlock(mapping, context);
         } else if (mapping.findMappingEntry("include").isPresent()) {
             expandInclude(mapping, context);
-        } else if (mapping.findMappingEntry(AnsibleContent.ROLE).isPresent()) {
-            var settings = readBlockOrIncludeSettings(mapping, "a role", RunbookKeywords.ROLE_KEYS, context);
-            settings.hosts().ifPresent(patterns::add);
-            rejectInHandler(AnsibleContent.ROLE, mapping.position());
-            steps.add(AnsibleContent.createStep(
-                    nextIndex++,
-                    mapping.findMappingEntry(AnsibleContent.ROLE).orElseThrow(),
-                    Optional.of(names.createTemplateReader(problems).declarations()),
-                    settings));
-        } else if (mapping.findMappingEntry("meta").isPresent()) {
-            expandMeta(mapping, context);
+        
         } else {
             addStep(mapping, context);
         }
     }
 
-    private void addStep(Mapping mapping, ExpansionContext context) {
-        var index = nextIndex++;
-        var names = context.names();
-        var id = readId(mapping, names);
-        id.ifPresent(name -> declareStepOutputs(name, mapping, index, names));
-        var resolver = resolvers.apply(names.with(declareResultVariableForRetryCondition(mapping)));
-        var reader = new StepParser(catalog, binder, resolver, problems);
-        var keys = new YamlMappingReader(mapping, "a step", Optional.of(resolver), problems);
-        var settings = reader.readSettings(keys, context.settings(), index);
-        settings.hosts().ifPresent(patterns::add);
-        handlers.recordUsedTopics(settings.notifications());
-        reader.read(keys, settings, context.environment(), id.map(names::qualifyId), index)
-                .ifPresent(step -> {
-                    new RollingUpdateValidator(problems).checkStepType(step);
-                    steps.add(step.withPlacement(
-                            limitsRollback(step) ? flushBefore(step, settings) : index, currentHandler));
-                    if (!isValidatingOnly) {
-                        handlers.addNotifications(steps.getLast(), settings.notifications(), context.file());
-                    }
-                });
-    }
+private void addStep(Mapping mapping, ExpansionContext context) {
+var module = TaskSyntax.findModule(mapping, catalog);
+var interpreted = new HashSet<>(TaskSyntax.listInterpretedKeys(mapping, catalog));
+if (module.isPresent()) {
+interpreted.addAll(TaskSyntax.KEYWORDS);
+RunbookKeywords.STEP_KEYS.forEach(interpreted::remove);
+interpreted.remove("environment");
+interpreted.add(module.get().name());
+}
+if (!interpreted.isEmpty()) {
+takeInterpretedKeys(mapping, interpreted);
+TaskSyntax.rejectRemovedSyntax(mapping, problems);
+interpreted.addAll(listKeysWithTaskValues(mapping));
+}
+var own = TaskSyntax.filter(mapping, key -> !interpreted.contains(key));
+var index = nextIndex++;
+var id = context.names().declareStep(mapping, index, catalog, problems);
+var resolver = resolvers.apply(context.names());
+var reader = new StepParser(catalog, binder, resolver, problems);
+var keys = new YamlMappingReader(own, "a step", Optional.of(resolver), problems);
+var settings = reader.readSettings(keys, context.settings(), index);
+settings.hosts().ifPresent(patterns::add);
+checkInterpretedExpressions(mapping, resolver, index);
 
-    private boolean limitsRollback(Step step) {
-        return !handlers.listHandlers().isEmpty()
-                && (step.call().type().hasRole(StepExecutionRole.CHECKPOINT)
-                        || step.call()
-                                .resolvePreconditionsAndEffects(Map.of())
-                                .sets()
-                                .contains(HostStateFlag.COMMITTED));
-    }
+var environment = context.environment();
+Optional<Step> step;
+if (module.isPresent()) {
+keys.rejectUnknownKeys(RunbookKeywords.MODULE_KEYS, AnsibleEquivalents::findTaskHint);
+reader.requireHosts(mapping, settings);
+if (settings.onFailure() == Step.FailurePolicy.CONTINUE) {
+problems.accept(Problem.at(module.get().key().position(), "not-supported", "on_failure: continue cannot be used with an Ansible module", "use `ignore_errors: true`"));
+}
+environment = readEnvironment(mapping, environment, context.names());
+step = Optional.of(AnsibleContent.createStep(index, module.get(), settings));
+// The variables of a task can have a meaning for its module.
+interpreted.add("vars");
+} else {
+step = reader.read(keys, settings, environment, id, index);
+}
+if (step.isEmpty()) {
+hasInvalidStep = true;
+return;
+}
+new RollingUpdateValidator(problems).checkStepType(step.get());
+steps.add(step.get());
+interpreted.add(step.get().call().type().name());
+nodes.add(new RunbookPlay.Single(TaskSyntax.filter(mapping, interpreted::contains), step.get(), resolver.templates().declarations(), environment));
+}
 
-    /**
-     * Runs the pending handlers before a checkpoint or commit, and returns the new index of that step. A handler that
-     * failed after the step could not get the old files back.
-     */
-    private int flushBefore(Step step, StepSettings settings) {
-        rejectInHandler(step.call().type().name(), step.position());
-        nextIndex = step.index();
-        flushHandlers(settings.withHosts(step.findEnclosingRollingUpdateBlock().map(StepBlock::hosts)));
-        return nextIndex++;
-    }
+/** Returns the keys that the loader leaves to the interpreter if they may use an item or a result, or lack a unit. */
+private static List<String> listKeysWithTaskValues(Mapping task) {
+var keys = new ArrayList<String>();
+for (var entry : task.entries()) {
+if (entry.name().matches("name|delegate_to") && UntypedValueParser.streamVariableNames(entry.value(), false).anyMatch(name -> !name.equals("inputs"))) {
+keys.add(entry.name());
+} else if (entry.name().equals("timeout") && entry.value() instanceof Scalar seconds && seconds.kind() == YamlValue.ScalarKind.INT) {
+keys.add(entry.name());
+}
+}
+return keys;
+}
 
-    /**
-     * Declares the {@code result} variable, which lets an {@code until} condition read the outputs of the step's latest
-     * attempt.
-     */
-    private Map<String, Declaration> declareResultVariableForRetryCondition(Mapping step) {
-        if (step.findMappingEntry("until").isEmpty()) {
-            return Map.of();
-        }
-        return step.keys().stream()
-                .flatMap(key -> catalog.find(key).stream())
-                .limit(1)
-                .flatMap(type -> type.outputs().stream())
-                .collect(Collectors.toMap(output -> "result." + output.name(), output -> {
-                    var field = new EvaluationResult.EvaluatedValue(
-                            RunTimeExpression.ResultField.ofCurrentAttempt(output.name()));
-                    return new Declaration(
-                            new VariableDefinition(
-                                    new ExpressionType.StaticType(output.type(), false),
-                                    Set.of("result"),
-                                    (_, _) -> field),
-                            0,
-                            true);
-                }));
-    }
+/** Checks the syntax and the names of expressions that the interpreter may not evaluate until late in the run. */
+private void checkInterpretedExpressions(Mapping step, InputExpressionResolver resolver, int index) {
+for (var entry : step.entries()) {
+switch (entry.name()) {
+case "until", "failed_when", "changed_when" -> entry.value().streamScalars().filter(condition -> !condition.isNull()).forEach(condition -> resolver.templates().parseCondition(condition, index));
+case "loop" -> {
+if (entry.value() instanceof Sequence || (entry.value() instanceof Scalar text && text.isTemplate())) {
+new UntypedValueParser(index, problems).read(entry.value(), resolver.templates());
+} else {
+problems.accept(Problem.at(entry.value().position(), "wrong-type", "\"loop\" must be a list, not " + entry.value().describe(), "use a list such as [a, b], or an expression such as \"{{ groups.all }}\""));
+}
+}
+default -> {}
+}
+}
+}
 
-    private Optional<String> readId(Mapping mapping, NameScope names) {
-        return YamlMappingReader.withoutExpressions(mapping, "a step", problems)
-                .readString("id")
-                .filter(id -> names.registerId(id, problems))
-                .map(Scalar::text);
-    }
+/** Returns the given keys of a step or a block, and records that the runbook needs the interpreter for them. */
+private Mapping takeInterpretedKeys(Mapping owner, Collection<String> names) {
+var keys = TaskSyntax.filter(owner, names::contains);
+keys.entries().forEach(entry -> interpretedKeys.add(entry.key()));
+return keys;
+}
 
-    private void declareStepOutputs(String id, Mapping mapping, int index, NameScope names) {
-        var type = mapping.keys().stream()
-                .flatMap(key -> catalog.find(key).stream())
-                .findFirst();
-        if (type.isEmpty()) {
-            names.markStepInvalid(id);
-            return;
-        }
-        for (var output : type.get().outputs()) {
-            var definition = VariableDefinition.ofScopeVariable(
-                    new ExpressionType.StaticType(output.type(), false),
-                    "steps." + names.qualifyId(id) + "." + output.name(),
-                    "steps." + id + "." + output.name());
-            names.declareOutput(id, output.name(), new Declaration(definition, index + 1, output.atRunTime()));
-        }
-    }
+
+
+
+
 
     private void expandBlock(Mapping mapping, ExpansionContext context) {
         var settings = readBlockOrIncludeSettings(mapping, "a block", RunbookKeywords.BLOCK_KEYS, context);
         var inBlock = applyBlockSettings(mapping, settings, context.names());
-        expandStepList(
-                mapping,
-                "block",
-                "block",
-                new ExpansionContext(
-                        context.file(),
-                        context.names(),
-                        inBlock,
-                        readEnvironment(mapping, context.environment(), context.names())));
-        flushAtEndOfBatch(settings, inBlock);
+        var inside = new ExpansionContext(context.file(), context.names(), inBlock, readEnvironment(mapping, context.environment(), context.names()));
+var sections = takeInterpretedKeys(mapping, List.of("rescue", "always")).keys();
+nodes.add(new RunbookPlay.Block(takeInterpretedKeys(mapping, RunbookKeywords.TASK_KEYS), inBlock.blocks().getLast(), readStepList(mapping, "block", "block", inside),
+sections.contains("rescue") ? readStepList(mapping, "rescue", "rescue section", inside) : List.of(),
+sections.contains("always") ? readStepList(mapping, "always", "always section", inside) : List.of()));
     }
 
     private void expandInclude(Mapping mapping, ExpansionContext context) {
@@ -478,7 +354,7 @@ final class StepExpander {
                         reference.orElseThrow(),
                         new ExpansionContext(file, context.names(), settings, environment)));
         var names = context.names();
-        readId(mapping, names)
+        names.readId(mapping, problems)
                 .ifPresent(id -> outputs.ifPresentOrElse(
                         found -> found.forEach((name, value) -> names.declareOutput(id, name, Declaration.of(value))),
                         () -> names.markStepInvalid(id)));
@@ -543,8 +419,11 @@ final class StepExpander {
             settings = settings.withHosts(new HostsFieldParser(resolver, problems).read(keys));
         }
         var inBlock = applyBlockSettings(include, settings, context.names());
-        var outputs = expandFile(file, names, inBlock, readEnvironment(file.root(), context.environment(), names));
-        flushAtEndOfBatch(settings, inBlock);
+        var outer = nodes;
+nodes = new ArrayList<>();
+var outputs = expandFile(file, names, inBlock, readEnvironment(file.root(), context.environment(), names));
+        outer.add(new RunbookPlay.Block(takeInterpretedKeys(include, RunbookKeywords.TASK_KEYS), inBlock.blocks().getLast(), List.copyOf(nodes), List.of(), List.of()));
+nodes = outer;
         return outputs;
     }
 
@@ -564,15 +443,15 @@ final class StepExpander {
     }
 
     /**
-     * Counts a loop iteration or an include. Returns false if the limit is exceeded, and reports that error only once.
+     * Counts an include. Returns false if the limit is exceeded, and reports that error only once.
      */
     private boolean tryCountExpansion(SourcePosition position) {
         if (++expansionCount == MAX_EXPANSIONS + 1) {
             problems.accept(Problem.at(
                     position,
                     "too-many-steps",
-                    "the total number of loop iterations and included files exceeds the limit of " + MAX_EXPANSIONS,
-                    "shorten the list, or pass the whole list to a single command"));
+                    "the number of included files exceeds the limit of " + MAX_EXPANSIONS,
+                    "include fewer files, or repeat a step with `loop`"));
         }
         return expansionCount <= MAX_EXPANSIONS;
     }

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** Parses runbook steps. Each step has exactly one step type, plus common keys such as {@code name}. */
 record StepParser(
@@ -43,12 +42,10 @@ record StepParser(
         var hasHosts = keys.has("hosts");
         var tags = new LinkedHashSet<>(inherited.tags());
         keys.find("tags").map(this::readTags).ifPresent(tags::addAll);
-        // Do not append the loop item to a step name that contains an expression, because such a name probably includes
-        // the item already.
-        var keepsSuffix = name.isEmpty() || !keys.hasExpression("name");
+        
         return new StepSettings(
                         name.or(inherited::name),
-                        keepsSuffix ? inherited.nameSuffix() : "",
+                        
                         hasHosts ? new HostsFieldParser(resolver, problems).read(keys) : inherited.hosts(),
                         hasHosts || inherited.declaresHosts(),
                         keys.has("delegate_to")
@@ -63,19 +60,10 @@ record StepParser(
                         tags,
                         keys.readEnum("on_failure", FailurePolicy.class).orElse(inherited.onFailure()),
                         inherited.suppressions(),
-                        inherited.blocks(),
-                        keys.has("notify") ? readNotifications(keys) : inherited.notifications())
+                        inherited.blocks())
                 .withSuppressions(keys.readSuppressions());
     }
 
-    private List<Scalar> readNotifications(YamlMappingReader keys) {
-        boolean isList = keys.find("notify").orElse(null) instanceof Sequence;
-        return keys.readStrings("notify").stream()
-                .flatMap(name -> isList && name.isTemplate()
-                        ? resolver.resolveExpression("notify", name).stream()
-                        : Stream.of(name))
-                .toList();
-    }
 
     /** Parses a step. If the step is invalid, reports all of its problems and returns empty. */
     Optional<Step> read(
@@ -87,13 +75,7 @@ record StepParser(
         var mapping = keys.mapping();
         var call = readStepInvocation(mapping, index);
         boolean ifPresent = keys.readBoolean("if_present").orElse(false);
-        if (!settings.declaresHosts()) {
-            problems.accept(Problem.at(
-                    mapping.position(),
-                    "no-hosts",
-                    "neither the step nor the runbook specifies hosts",
-                    "add a \"hosts\" key to the runbook"));
-        }
+        requireHosts(mapping, settings);
         if (call.isEmpty() || settings.hosts().isEmpty()) {
             return Optional.empty();
         }
@@ -110,7 +92,7 @@ record StepParser(
         }
         return Optional.of(new Step(
                 index,
-                settings.name().orElse(call.get().type().name()) + settings.nameSuffix(),
+                settings.name().orElse(call.get().type().name()) ,
                 id,
                 settings.hosts().get(),
                 settings.delegate(),
@@ -123,11 +105,16 @@ record StepParser(
                 settings.suppressions(),
                 call.get().withEnvironment(environment),
                 settings.blocks(),
-                mapping.position(),
-                Optional.empty()));
+                mapping.position()));
     }
 
-    private Optional<StepInvocation<?>> readStepInvocation(Mapping mapping, int index) {
+    void requireHosts(Mapping step, StepSettings settings) {
+if (!settings.declaresHosts()) {
+problems.accept(Problem.at(step.position(), "no-hosts", "neither the step nor the runbook specifies hosts", "add a \"hosts\" key to the runbook"));
+}
+}
+
+private Optional<StepInvocation<?>> readStepInvocation(Mapping mapping, int index) {
         List<MappingEntry> types = new ArrayList<>();
         var sawUnknown = false;
         for (var entry : mapping.entries()) {
@@ -182,6 +169,7 @@ record StepParser(
         List<String> known = new ArrayList<>(catalog.names());
         known.addAll(RunbookKeywords.STEP_KEYS);
         known.addAll(RunbookKeywords.PARAMETER_KEYS);
+known.addAll(RunbookKeywords.TASK_KEYS);
         known.addAll(List.of("block", "include", "meta"));
         var nearest = SpellingSuggester.findMostSimilarName(entry.name(), known);
         var keywordHint = AnsibleEquivalents.findTaskHint(entry.name());
@@ -193,7 +181,7 @@ record StepParser(
         boolean isKeyword = keywordHint.isPresent()
                 || (moduleHint.isEmpty()
                         && nearest.filter(name -> RunbookKeywords.STEP_KEYS.contains(name)
-                                        || RunbookKeywords.PARAMETER_KEYS.contains(name))
+                                        || RunbookKeywords.PARAMETER_KEYS.contains(name) || RunbookKeywords.TASK_KEYS.contains(name))
                                 .isPresent());
         var at = entry.key().position();
         problems.accept(

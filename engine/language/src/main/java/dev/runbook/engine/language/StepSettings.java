@@ -1,6 +1,5 @@
 package dev.runbook.engine.language;
 
-import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.language.Step.FailurePolicy;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import java.time.Duration;
@@ -13,15 +12,13 @@ import java.util.stream.Stream;
  * The values of the keys that steps, blocks and includes have in common. A step inherits them from the blocks that
  * enclose it.
  *
- * @param nameSuffix identifies the loop iterations in step names, for example {@code " (cp1)"}
  * @param hosts the host pattern, or empty if none was specified or the pattern is invalid
  * @param declaresHosts whether a {@code hosts} key applies, so that an invalid pattern causes no second error
  * @param blocks the enclosing blocks, outermost first
- * @param notifications the names and topics under {@code notify}
  */
 record StepSettings(
         Optional<String> name,
-        String nameSuffix,
+        
         Optional<HostPattern> hosts,
         boolean declaresHosts,
         Optional<HostPattern> delegate,
@@ -31,11 +28,10 @@ record StepSettings(
         Set<String> tags,
         FailurePolicy onFailure,
         List<LintRuleSuppression> suppressions,
-        List<StepBlock> blocks,
-        List<YamlValue.Scalar> notifications) {
+        List<StepBlock> blocks) {
     static final StepSettings DEFAULTS = new StepSettings(
             Optional.empty(),
-            "",
+            
             Optional.empty(),
             false,
             Optional.empty(),
@@ -44,14 +40,12 @@ record StepSettings(
             false,
             Set.of(),
             FailurePolicy.ROLLBACK,
-            List.of(),
-            List.of(),
-            List.of());
+            List.of(), List.of());
 
     StepSettings withHosts(Optional<HostPattern> pattern) {
         return new StepSettings(
                 name,
-                nameSuffix,
+                
                 pattern,
                 true,
                 delegate,
@@ -61,15 +55,14 @@ record StepSettings(
                 tags,
                 onFailure,
                 suppressions,
-                blocks,
-                notifications);
+                blocks);
     }
 
     StepSettings withSuppressions(List<LintRuleSuppression> added) {
         var all = Stream.concat(added.stream(), suppressions.stream()).toList();
         return new StepSettings(
                 name,
-                nameSuffix,
+                
                 hosts,
                 declaresHosts,
                 delegate,
@@ -79,15 +72,14 @@ record StepSettings(
                 tags,
                 onFailure,
                 all,
-                blocks,
-                notifications);
+                blocks);
     }
 
     StepSettings inBlock(StepBlock block) {
         var all = Stream.concat(blocks.stream(), Stream.of(block)).toList();
         return new StepSettings(
                 name,
-                nameSuffix,
+                
                 hosts,
                 declaresHosts,
                 delegate,
@@ -97,42 +89,8 @@ record StepSettings(
                 tags,
                 onFailure,
                 suppressions,
-                all,
-                notifications);
+                all);
     }
 
-    StepSettings inIteration(LoopReader.Iteration iteration) {
-        return new StepSettings(
-                name,
-                nameSuffix + iteration.label().map(label -> " (" + label + ")").orElse(""),
-                hosts,
-                declaresHosts,
-                delegate,
-                StepWhenCondition.combineWithAnd(when, iteration.condition()),
-                timeout,
-                runOnce,
-                tags,
-                onFailure,
-                suppressions,
-                blocks,
-                notifications);
-    }
 
-    /** Returns the settings that a handler inherits when a flush with these settings runs it. */
-    StepSettings forHandler(HostPattern notifiedHosts, Set<String> notifierTags) {
-        return new StepSettings(
-                Optional.empty(),
-                "",
-                Optional.of(notifiedHosts),
-                true,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                notifierTags,
-                onFailure == FailurePolicy.STOP ? onFailure : FailurePolicy.ROLLBACK,
-                List.of(),
-                blocks,
-                List.of());
-    }
 }

@@ -56,10 +56,6 @@ record YamlMappingReader(
                 .isPresent();
     }
 
-    boolean hasExpression(String key) {
-        return mapping.findMappingEntry(key).map(MappingEntry::value).orElse(mapping) instanceof Scalar scalar
-                && scalar.isTemplate();
-    }
 
     /** Returns whether the value of a YAML key is an expression that cannot be evaluated yet. */
     boolean dependsOnUnknownValue(String key) {

@@ -61,8 +61,8 @@ record ParameterReader(
     /** Parses a YAML value as a step parameter. Returns empty after reporting an error. */
     Optional<ParameterValue> read(YamlValue value, ParameterSchema shape) {
 
-        if (value instanceof Scalar scalar && !scalar.isNull() && isEvaluatedAtRunTime(shape)) {
-            return readRunTimeValue(scalar, shape);
+        if (value instanceof Scalar scalar && !scalar.isNull() && isConditionOrMessage(shape)) {
+            return readConditionOrMessage(scalar, shape);
         }
         if (value instanceof Scalar scalar && scalar.isTemplate() && templates.isPresent()) {
             return templates
@@ -105,26 +105,26 @@ record ParameterReader(
                                 source, Optional.empty(), files, files.parser().listReferencesOfUnknownFile())));
     }
 
-    private static boolean isEvaluatedAtRunTime(ParameterSchema shape) {
+    private static boolean isConditionOrMessage(ParameterSchema shape) {
         return switch (shape) {
-            case ParameterSchema.ConditionSchema _, ParameterSchema.RunTimeTemplateSchema _ -> true;
-            case ParameterSchema.OptionalSchema(var inner) -> isEvaluatedAtRunTime(inner);
-            case ParameterSchema.ListSchema(var item, var _) -> isEvaluatedAtRunTime(item);
+            case ParameterSchema.ConditionSchema _, ParameterSchema.MessageSchema _ -> true;
+            case ParameterSchema.OptionalSchema(var inner) -> isConditionOrMessage(inner);
+            case ParameterSchema.ListSchema(var item, var _) -> isConditionOrMessage(item);
             case ParameterSchema _ -> false;
         };
     }
 
     /**
-     * Parses a parameter that may use the results of earlier steps. If a list is expected, a single value is treated as
+     * Parses a condition or a message. If a list is expected, a single value is treated as
      * a list with one item.
      */
-    private Optional<ParameterValue> readRunTimeValue(Scalar scalar, ParameterSchema shape) {
-        var reader = templates.orElseThrow().forRunTimeExpressions();
+    private Optional<ParameterValue> readConditionOrMessage(Scalar scalar, ParameterSchema shape) {
+        var reader = templates.orElseThrow();
         return switch (shape) {
             case ParameterSchema.OptionalSchema(var inner) ->
-                readRunTimeValue(scalar, inner).map(ParameterReader::wrapInOptional);
+                readConditionOrMessage(scalar, inner).map(ParameterReader::wrapInOptional);
             case ParameterSchema.ListSchema(var item, var _) ->
-                readRunTimeValue(scalar, item).map(slot -> new ParameterValue.ListParameter(List.of(slot)));
+                readConditionOrMessage(scalar, item).map(slot -> new ParameterValue.ListParameter(List.of(slot)));
             case ParameterSchema.ConditionSchema _ ->
                 reader.parseCondition(scalar, step).flatMap(condition -> checkExpressionType(condition, shape));
             case ParameterSchema _ ->
@@ -150,7 +150,7 @@ record ParameterReader(
         var usesRawText = shape instanceof ParameterSchema.EnumSchema
                 || shape instanceof ParameterSchema.SecretSchema
                 || shape instanceof ParameterSchema.SecretTextSchema
-                || shape instanceof ParameterSchema.RunTimeTemplateSchema;
+                || shape instanceof ParameterSchema.MessageSchema;
         var plain = isText || usesRawText ? scalar.text() : Objects.requireNonNull(scalar.toJavaValue());
         return new ValueConverter(environment, value.position(), problems)
                 .convert(plain, shape)
@@ -216,7 +216,7 @@ record ParameterReader(
         var mismatch = switch (template.type()) {
             case ExpressionType.DynamicType() -> false;
             case ExpressionType.MappingType() ->
-                !(inner instanceof ParameterSchema.MapSchema || inner instanceof ParameterSchema.RunTimeTemplateSchema);
+                !(inner instanceof ParameterSchema.MapSchema || inner instanceof ParameterSchema.MessageSchema);
             case ExpressionType.StaticType known -> !isAssignable(known.type(), inner);
         };
         if (mismatch) {
@@ -244,7 +244,7 @@ record ParameterReader(
             case ParameterSchema.StringSchema _ ->
                 type != ValueType.SECRET && type != ValueType.STRING_LIST && type != ValueType.BOOL;
             case ParameterSchema.BooleanSchema _, ParameterSchema.ConditionSchema _ -> type == ValueType.BOOL;
-            case ParameterSchema.RunTimeTemplateSchema() -> true;
+            case ParameterSchema.MessageSchema() -> true;
             case ParameterSchema.IntegerSchema integer -> type == ValueType.INT;
             case ParameterSchema.DurationSchema() -> type == ValueType.DURATION || type == ValueType.STRING;
             case ParameterSchema.PathSchema _ -> type == ValueType.PATH || type == ValueType.STRING;

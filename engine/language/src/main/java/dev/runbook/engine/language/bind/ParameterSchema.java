@@ -19,7 +19,7 @@ public sealed interface ParameterSchema {
             case DurationSchema() -> "a duration, such as 90s, 10m or 1h30m";
             case PathSchema _ -> "a local path, such as ./data.db";
             case SecretSchema() -> "a secret";
-            case SecretTextSchema _, RunTimeTemplateSchema _ -> "a string";
+            case SecretTextSchema _, MessageSchema _ -> "a string";
             case ConditionSchema() -> "a condition";
             case EnumSchema(var names) -> "one of " + String.join(", ", names.keySet());
             case OptionalSchema(var value) -> value.describeExpectedValue();
@@ -50,11 +50,11 @@ public sealed interface ParameterSchema {
     /** The type of a string parameter that may contain secret inputs. */
     record SecretTextSchema() implements ParameterSchema {}
 
-    /** The type of a string parameter whose expressions may use the results of earlier steps. */
-    record RunTimeTemplateSchema() implements ParameterSchema {}
+    /** The type of a message, which prints a value of any type. */
+    record MessageSchema() implements ParameterSchema {}
 
     /**
-     * The type of a condition parameter, which may use the results of earlier steps. The expression delimiters are
+     * The type of a condition parameter. The expression delimiters are
      * optional.
      */
     record ConditionSchema() implements ParameterSchema {}

@@ -1,8 +1,8 @@
 package dev.runbook.engine.language.bind;
 
 import dev.runbook.api.model.RenderedTemplate;
-import dev.runbook.api.model.RunTimeExpression;
-import dev.runbook.api.model.RunTimeText;
+import dev.runbook.api.model.EvaluatedCondition;
+import dev.runbook.api.model.MessageText;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.SourcePath;
@@ -41,8 +41,8 @@ public final class ParameterSchemaFactory {
             Map.entry(SecretText.class, new ParameterSchema.SecretTextSchema()),
             Map.entry(RenderedTemplate.class, new ParameterSchema.SecretTextSchema()),
             Map.entry(Integer.class, new ParameterSchema.IntegerSchema(true)),
-            Map.entry(RunTimeText.class, new ParameterSchema.RunTimeTemplateSchema()),
-            Map.entry(RunTimeExpression.class, new ParameterSchema.ConditionSchema()));
+            Map.entry(MessageText.class, new ParameterSchema.MessageSchema()),
+            Map.entry(EvaluatedCondition.class, new ParameterSchema.ConditionSchema()));
 
     private static final ClassValue<ParameterSchema.RecordSchema> RECORDS = new ClassValue<>() {
         @Override

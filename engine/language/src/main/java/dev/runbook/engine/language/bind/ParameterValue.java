@@ -36,7 +36,14 @@ sealed interface ParameterValue {
     /** The parameter records of an Ansible task, by host. */
     record HostParameters(Map<String, ? extends Record> records) implements ParameterValue {}
 
-    /** An optional value that is computed from an expression. */
+    /**
+ * The parameters of a task on one host, some of which wait for planned outputs.
+ *
+ * @param taskVariables the values that the variables in those parameters had when the interpreter reached the task
+ */
+record UnfinishedParameters(ParameterValue parameters, Map<String, Object> taskVariables) {}
+
+/** An optional value that is computed from an expression. */
     record OptionalParameter(ParameterValue value) implements ParameterValue {}
 
     /** A record parameter in which at least one field contains an expression. */

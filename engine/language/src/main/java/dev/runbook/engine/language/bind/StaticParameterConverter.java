@@ -1,6 +1,6 @@
 package dev.runbook.engine.language.bind;
 
-import dev.runbook.api.model.RunTimeText;
+import dev.runbook.api.model.MessageText;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.engine.jinja.JinjaValue;
@@ -88,8 +88,9 @@ record StaticParameterConverter(Map<String, Object> inputs) {
                 map.forEach((name, item) -> fields.put(String.valueOf(name), convertConstant(item)));
                 yield new RawStepParameter.MappingValue(fields);
             }
-            case JinjaValue.Secret secret -> convertConstant(secret.text());
-            case SecretText _, RunTimeText _ -> new RawStepParameter.ConstantValue(value.toString());
+            case ParameterValue.UnfinishedParameters unfinished -> new StaticParameterConverter(Map.of()).convert(unfinished.parameters());
+case JinjaValue.Secret secret -> convertConstant(secret.text());
+            case SecretText _, MessageText _ -> new RawStepParameter.ConstantValue(value.toString());
             case Record instance -> {
                 Map<String, RawStepParameter> fields = new LinkedHashMap<>();
                 for (var component : instance.getClass().getRecordComponents()) {

@@ -1,7 +1,7 @@
 package dev.runbook.engine.language.bind;
 
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.RunTimeText;
+import dev.runbook.api.model.MessageText;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.SourcePath;
@@ -75,8 +75,8 @@ record ValueConverter(InvocationEnvironment environment, SourcePosition position
                 Optional.of(SecretText.join(List.of(value)));
             case ParameterSchema.SecretTextSchema() ->
                 ScalarFormatter.of(value).<Object>map(SecretText::of).or(() -> reportTypeMismatch(shape, value));
-            case ParameterSchema.RunTimeTemplateSchema() ->
-                ScalarFormatter.of(value).<Object>map(RunTimeText::of).or(() -> reportTypeMismatch(shape, value));
+            case ParameterSchema.MessageSchema() ->
+                ScalarFormatter.of(value).<Object>map(MessageText::new).or(() -> reportTypeMismatch(shape, value));
             case EnumSchema(var names) ->
                 Optional.ofNullable(names.get(value.toString()))
                         .or(() -> reject(

@@ -32,16 +32,8 @@ public final class ExpressionErrors {
             String name,
             VariableDeclarations.Declaration declared,
             SourcePosition position,
-            int step,
-            boolean allowsResults) {
-        if (declared.atRunTime() && !allowsResults) {
-            return Optional.of(Problem.at(
-                    position,
-                    "run-time-value",
-                    name + " is known only during the run, but the plan must be complete before the run starts",
-                    "use the result only in \"assert\", \"until\" or \"debug\". To base the plan on the result"
-                            + " of a command, declare the command under \"probes\""));
-        }
+            int step) {
+        
         if (declared.availableFrom() <= step) {
             return Optional.empty();
         }
@@ -49,9 +41,7 @@ public final class ExpressionErrors {
                 position,
                 "forward-reference",
                 name + " is an output of the current step",
-                declared.atRunTime()
-                        ? "in an \"until\" condition, use `result" + name.substring(name.lastIndexOf('.')) + "`"
-                        : "only outputs of earlier steps can be used"));
+                "only outputs of earlier steps can be used"));
     }
 
     /** Returns the error for an unknown qualified name, or empty if its step is already reported as invalid. */
@@ -72,7 +62,11 @@ public final class ExpressionErrors {
                     String.join(".", path) + " is an output of a later step",
                     "only outputs of earlier steps can be used"));
         }
-        return Optional.of(createUnknownFieldProblem(path, position, declarations));
+        if (root.equals("steps") && path.size() > 2 && path.get(2).matches("code|rc|stdout|stdout_lines|stderr|status|body")) {
+var field = path.get(2).replace("code", "rc").replace("body", "content");
+return Optional.of(createUnknownNameProblem(position, "the result of a command or a request is not available under \"steps\"", "replace `id: %1$s` with `register: %1$s`, and use `%1$s.%2$s`".formatted(path.get(1), field)));
+}
+return Optional.of(createUnknownFieldProblem(path, position, declarations));
     }
 
     private static Problem createUnknownFieldProblem(
@@ -100,7 +94,6 @@ public final class ExpressionErrors {
         };
         var ifNone = switch (root) {
             case "steps" -> "set an id on the step that has the output";
-            case "result" -> "\"result\" is defined only in an \"until\" condition; elsewhere, use `steps.ID`";
             default -> "declare the input in the \"inputs\" section";
         };
         return createUnknownNameProblem(

@@ -13,20 +13,14 @@ import java.util.function.Function;
 /**
  * Parses Jinja, and checks it against the names that are visible at one point of a runbook. Each method takes the index
  * of the step that contains the text, and returns empty after reporting an error.
- *
- * @param allowsResults whether the expressions are evaluated at run time, and so may use the results of commands
  */
 public record ExpressionTemplateParser(
-        VariableDeclarations declarations, boolean allowsResults, Consumer<Problem> problems) {
+        VariableDeclarations declarations,  Consumer<Problem> problems) {
 
-    /** Returns a parser for expressions that are evaluated at run time and may use the results of steps. */
-    public ExpressionTemplateParser forRunTimeExpressions() {
-        return new ExpressionTemplateParser(declarations, true, problems);
-    }
 
     /** Returns a parser that reports its problems elsewhere. */
     public ExpressionTemplateParser withProblems(Consumer<Problem> other) {
-        return new ExpressionTemplateParser(declarations, allowsResults, other);
+        return new ExpressionTemplateParser(declarations,  other);
     }
 
     /** Parses a YAML scalar that contains Jinja. */

@@ -20,9 +20,11 @@ import java.util.Set;
  * from the inventory and is therefore checked only when the template is evaluated.
  */
 final class NameResolver {
-    private static final Set<String> NAMESPACES = Set.of("inputs", "steps", "run", "result");
+    private static final Set<String> NAMESPACES = Set.of("inputs", "steps", "run");
 
-    /** The variables of an inventory that have the same value on all hosts. */
+    private static final Set<String> LOOKUPS = Set.of("lookup", "query", "q");
+
+/** The variables of an inventory that have the same value on all hosts. */
     private static final Set<String> SHARED = Set.of("groups", "hostvars");
 
     private static final Map<String, JinjaType> MAGIC_TYPES =
@@ -70,16 +72,14 @@ final class NameResolver {
     Binding resolve(VariableUse use) {
         var path = use.path();
         var root = path.getFirst();
-        if (root.equals("lookup") || path.equals(List.of("vars"))) {
+        if ((LOOKUPS.contains(root) && use.isCalled()) || path.equals(List.of("vars"))) {
             useAllVariables();
         } else if (use.isCalled()) {
             return Binding.NONE;
         } else if (isNamespace(path)) {
             return resolveQualifiedName(use);
         }
-        uses.computeIfAbsent(root, _ -> new ArrayList<>()).add(use);
-        if (use.isCalled()) {
-            return Binding.NONE;
+        uses.computeIfAbsent(root, _ -> new ArrayList<>()).add(use); if (use.isCalled()) { return new Binding(1, JinjaType.ANY);
         }
         int length = root.equals("vars") && path.size() > 1 ? 2 : 1;
         var name = path.get(length - 1);
@@ -91,7 +91,7 @@ final class NameResolver {
             reject(ExpressionErrors.createUnknownNameProblem(
                     use.position(),
                     "the variable \"item\" is defined only in a loop",
-                    "add a \"loop\" key to the step or to its block"));
+                    "add a \"loop\" key to the step"));
         }
         if (!isFile && !use.isOptional() && path.size() > 1 && isMisspelledNamespace(root, path.get(1))) {
             reject(ExpressionErrors.createUnknownNameProblem(
@@ -108,7 +108,7 @@ final class NameResolver {
                 && !declarations.values().containsKey("vars." + root)
                 && !(isFile
                         && (path.size() == 1
-                                || root.equals("result")
+                                
                                 || declarations.index().hasVariable(root)));
     }
 
@@ -125,7 +125,7 @@ final class NameResolver {
             var declared = declarations.values().get(name);
             if (declared != null) {
                 ExpressionErrors.findUnavailableValueProblem(
-                                name, declared, use.position(), step, parser.allowsResults())
+                                name, declared, use.position(), step)
                         .ifPresent(this::reject);
                 uses.computeIfAbsent(name, _ -> new ArrayList<>()).add(use);
                 return new Binding(length, useDeclaration(name, use).toJinjaType());

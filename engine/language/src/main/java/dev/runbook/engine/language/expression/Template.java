@@ -6,10 +6,8 @@ import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
 import dev.runbook.engine.jinja.JinjaType;
 import dev.runbook.engine.jinja.JinjaValue;
-import dev.runbook.engine.jinja.TemplateChecker.VariableUse;
 import dev.runbook.engine.jinja.Values;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -99,7 +97,7 @@ public final class Template {
     }
 
     /** Runs a computation with the variables of a host, and turns its failure into a problem. */
-    EvaluationResult compute(ExpressionScope scope, Function<JinjaContext, Object> computation) {
+    private EvaluationResult compute(ExpressionScope scope, Function<JinjaContext, Object> computation) {
         var variables = new JinjaContext(names.declarations(), names.uses().keySet(), scope, position());
         try {
             var value = computation.apply(variables);
@@ -112,16 +110,6 @@ public final class Template {
         }
     }
 
-    Map<String, List<VariableUse>> uses() {
-        return names.uses();
-    }
 
-    Set<String> listWords() {
-        return jinja.listNames();
-    }
 
-    boolean isRunTimeValue(String name) {
-        var declared = names.declarations().values().get(name);
-        return declared != null && declared.atRunTime();
-    }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.engine.language.expression;
 
+import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.ValueType;
 import java.util.LinkedHashMap;
@@ -24,12 +25,11 @@ public record VariableDeclarations(
      * The declaration of an expression variable.
      *
      * @param availableFrom the index of the first step that may use the variable
-     * @param atRunTime whether the value is the result of a command, which is unknown when the plan is built
      */
-    public record Declaration(VariableDefinition definition, int availableFrom, boolean atRunTime) {
+    public record Declaration(VariableDefinition definition, int availableFrom) {
         /** Declares an expression variable that every step may use. */
         public static Declaration of(VariableDefinition definition) {
-            return new Declaration(definition, 0, false);
+            return new Declaration(definition, 0);
         }
 
         public ExpressionType type() {
@@ -53,7 +53,7 @@ public record VariableDeclarations(
     }
 
     /** Returns the qualified name of the variable or else the input that a bare name refers to. */
-    Optional<String> findVariable(String name) {
+    public Optional<String> findVariable(String name) {
         return Stream.of("vars." + name, "inputs." + name)
                 .filter(values::containsKey)
                 .findFirst();
@@ -78,4 +78,16 @@ public record VariableDeclarations(
                     : Optional.of(JinjaContext.toValue(result, usage));
         });
     }
+
+/** Returns {@code inputs}, {@code run}, {@code steps} or a part of them as a Jinja value, if anything is declared there. */
+public Optional<Object> findNamespace(String name, ExpressionScope scope, SourcePosition usage) {
+var keys = listNamesWithPrefix(name + ".");
+if (keys.isEmpty()) {
+return Optional.empty();
+}
+return Optional.of(new LazyMap(keys, key -> {
+var qualified = name + "." + key;
+return findNamespace(qualified, scope, usage).orElseGet(() -> new JinjaContext(this, Set.of(), scope, usage).lookUp(qualified));
+}));
+}
 }

@@ -110,17 +110,6 @@ public record VariableDefinition(ExpressionType type, Set<String> references, Ev
                                 Objects.requireNonNull(entries.get(key)).evaluate(scope, usage), usage))));
     }
 
-    /** Defines the list of those outputs of a loop whose steps have run. */
-    public static VariableDefinition ofLoopOutputs(List<VariableDefinition> items) {
-        return new VariableDefinition(
-                new ExpressionType.DynamicType(),
-                collectReferences(items),
-                (scope, usage) -> new EvaluationResult.EvaluatedValue(items.stream()
-                        .map(item -> item.evaluate(scope, usage))
-                        .filter(EvaluationResult.EvaluatedValue.class::isInstance)
-                        .map(result -> JinjaContext.toValue(result, usage))
-                        .toList()));
-    }
 
     private static Set<String> collectReferences(Collection<VariableDefinition> parts) {
         return parts.stream().flatMap(part -> part.references().stream()).collect(Collectors.toSet());

@@ -5,7 +5,6 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.jinja.JinjaException;
-import dev.runbook.engine.language.AnsibleContent;
 import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
@@ -13,7 +12,6 @@ import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.expression.ExpressionErrors;
-import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.inventory.ConnectionSettingsResult;
 import dev.runbook.engine.language.inventory.Inventory;
 import dev.runbook.engine.language.inventory.InventoryHost;
@@ -29,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The state of one expansion of a playbook, or of the roles of a runbook. */
+/** The state of one expansion of a playbook, or of a runbook. */
 final class Expansion {
     final Catalog catalog;
     final RunIdentity run;
@@ -56,10 +54,9 @@ final class Expansion {
 
     final Set<Problem> problems = new LinkedHashSet<>();
 
-    /** The role step of the runbook that is being expanded, whose variables the role can read. */
-    Optional<AnsibleContent> includingStep = Optional.empty();
+    final TypedSteps typedSteps;
 
-    private final RunbookLoadResult.LoadedRunbook loaded;
+    final RunbookLoadResult.LoadedRunbook loaded;
 
     private final Map<String, HostState> states = new HashMap<>();
     private final Map<String, InventoryHost> usedHosts = new LinkedHashMap<>();
@@ -83,10 +80,11 @@ final class Expansion {
         isEscalated = request.values().contains(Playbooks.ESCALATION);
 
         var steps = loaded.runbook().steps();
-        writer = new StepWriter(steps.getFirst(), steps.getLast().index() + 1);
+        writer = new StepWriter( steps.getLast().index() + 1);
         stages = new Stages(this, writer, engine);
         reads = new HostReads(this, reader, firstReads);
         files = new PlaybookFiles(request.environment(), inventory, problems::add, this);
+typedSteps = new TypedSteps(this);
     }
 
     HostState getState(InventoryHost host) {
@@ -98,10 +96,6 @@ final class Expansion {
         return new TaskScope(this, play, task, new HostState(InventoryHost.IMPLICIT_LOCALHOST), Map.of());
     }
 
-    Optional<Object> findRunbookVariable(String name, InventoryHost host) {
-        return includingStep.flatMap(
-                step -> step.findVariable(name, new ExpressionScope(host, loaded.inputs(), Map.of(), run.id())));
-    }
 
     HostPattern parsePattern(YamlValue value, TaskScope scope) {
         var text = String.join(
@@ -148,12 +142,13 @@ final class Expansion {
         return host.connectionSettings() instanceof ConnectionSettingsResult.ValidSettings;
     }
 
-    void addStep(Step step) {
-        if (step.isSelectedBy(tags)) {
-            loaded.selectExecutingHosts(step).forEach(host -> usedHosts.put(host.name(), host));
-        }
-        writer.add(step);
-    }
+/** Returns the hosts of a step whose pattern has been checked. */
+List<HostState> selectStepHosts(HostPattern pattern) {
+if (inventory.hosts().isEmpty()) {
+return selectHosts(pattern);
+}
+return pattern.selectHostsWithinLimit(inventory, loaded.limit()).stream().filter(host -> !loaded.unreachable().contains(host.name())).map(this::getState).toList();
+}
 
     List<InventoryHost> listUsedHosts() {
         var hosts = new LinkedHashMap<>(usedHosts);

@@ -10,10 +10,14 @@ import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.language.Concealment;
+import dev.runbook.engine.language.RunbookPlay;
+import dev.runbook.engine.language.StepWhenCondition;
 import dev.runbook.engine.language.StepWhenCondition.TaskCondition.HostTask;
+import dev.runbook.engine.language.bind.PrivateValues;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +49,11 @@ final class ItemRun {
     /** In a forecast, the unknown value that decides whether the item fails. */
     private Optional<String> possibleFailure = Optional.empty();
 
-    private Trigger condition;
+    private final Optional<RunbookPlay.Single> typed;
+private final List<StepWhenCondition.TaskCondition.PlannedCondition> plannedConditions = new ArrayList<>();
+private boolean isSkipped;
+
+private Trigger condition;
     private boolean hasPrivateInput;
     private Concealment concealment = Concealment.NONE;
     private Optional<TaskEvaluator.Evaluation> evaluation = Optional.empty();
@@ -75,6 +83,7 @@ final class ItemRun {
         task = owner.task;
         expansion = owner.expansion;
         stages = expansion.stages;
+typed = expansion.typedSteps.find(task);
         condition = owner.notification;
         hasPrivateInput = isPrivate;
         locals = new HashMap<>(earlier);
@@ -98,7 +107,15 @@ final class ItemRun {
         return evaluation.flatMap(TaskEvaluator.Evaluation::delegate).orElse(owner.state.host);
     }
 
-    boolean hasUnknownItem() {
+    Optional<HostStep> findStep() {
+return step;
+}
+
+boolean isSkipped() {
+return isSkipped;
+}
+
+boolean hasUnknownItem() {
         return loopVariables.values().stream().anyMatch(value -> value instanceof Variable || value instanceof LazyMap);
     }
 
@@ -192,6 +209,7 @@ final class ItemRun {
     private void start() {
         concealment = createScope().findConcealment();
         if (!checkConditions()) {
+isSkipped = true;
             return;
         }
         try {
@@ -203,6 +221,7 @@ final class ItemRun {
         }
         var evaluated = evaluation.get();
         if (condition.isNever() || (!canEngineDecideCondition(evaluated) && !decideCondition())) {
+isSkipped = true;
             evaluation = Optional.empty();
             return;
         }
@@ -235,7 +254,10 @@ final class ItemRun {
             }
             try {
                 var changes = condition.isCertain() ? scope.findChangeTest(written) : Optional.<Trigger>empty();
-                if (changes.isPresent()) {
+                var planned = stages.evaluate(task, () -> typed.flatMap(definition -> new TypedTask(scope, definition).findPlannedCondition(written)));
+if (planned.isPresent()) {
+plannedConditions.add(planned.get());
+} else if (changes.isPresent()) {
                     condition = changes.get();
                 } else if (!stages.evaluate(task, () -> scope.holds(List.of(written)))) {
                     return false;
@@ -269,7 +291,7 @@ final class ItemRun {
         // A handler that is not notified leaves its variable as it is.
         boolean mayKeepVariable = owner.register.isPresent() && !owner.notification.isCertain();
         return isOneStep
-                && !isJudged(evaluated)
+                && typed.map(RunbookPlay.Single::step).filter(TypedSteps::isClusterWide).isEmpty() && !isJudged(evaluated)
                 && !mayKeepVariable
                 && condition.doubt().isEmpty();
     }
@@ -334,7 +356,7 @@ final class ItemRun {
     }
 
     private void printMessage(TaskEvaluator.Evaluation evaluated, String text) {
-        var shown = hasPrivateInput ? "a value that comes from a task with `no_log` or from a private file" : text;
+        var shown = hasPrivateInput ? PrivateValues.HIDDEN_MESSAGE : text;
         var action = new ControllerEvaluatedAction.PrintMessage(RunTimeText.of(shown));
         write(
                 new StepWriter.Kind(ActionStep.MESSAGE, Optional.empty(), false, Optional.empty()),
@@ -433,7 +455,13 @@ final class ItemRun {
                         evaluated.outcome(), written.createMissingResultError().subject());
             }
         }
-        return TaskResults.ofStep(evaluated.outcome(), written.getResult());
+        var fields = TaskResults.ofStep(evaluated.outcome(), written.getResult());
+if (typed.isPresent() && evaluated.outcome() instanceof Outcome.Change bound && task.getModule().equals("command") && written.getResult().command().isPresent()) {
+// As for the module, a command that has failed may have changed something.
+var call = typed.get().step().call().withHostParameters(Map.of(written.host, bound.parameters()));
+fields.put("changed", !call.resolveStaticParameters(Map.of()).field("read_only").hasValue(true));
+}
+return fields;
     }
 
     /** Runs a command for a forecast, if both its author and the user permit that. */
@@ -683,7 +711,12 @@ final class ItemRun {
     }
 
     private StepWriter.Effects describeEffects(Optional<String> destination) {
-        if (!isLocal(getTarget()) && !task.getModule().equals("fetch")) {
+        if (typed.isPresent() && task.getModule().matches("debug|assert")) {
+return StepWriter.Effects.NONE;
+}
+// A step such as snapshot writes on the controller.
+boolean mayDownload = task.getModule().equals("fetch") || typed.map(RunbookPlay.Single::step).filter(TypedSteps::mustSucceed).isPresent();
+if (!isLocal(getTarget()) && !mayDownload) {
             return new StepWriter.Effects(true, Optional.empty());
         }
         var path = destination
@@ -737,7 +770,7 @@ final class ItemRun {
         var triggers = condition.resolve().steps().stream()
                 .map(cause -> new HostTask.Cause(cause.key().step(), cause.host, cause.task))
                 .toList();
-        var hostTask = new HostTask(triggers, uncertainty, getConcealment());
+        var hostTask = new HostTask(triggers, uncertainty, getConcealment(), typed.isPresent() && (owner.register.isPresent() || kind.isJudged()), List.copyOf(plannedConditions));
         expansion.writer.add(new StepWriter.Entry(
                 part,
                 kind,

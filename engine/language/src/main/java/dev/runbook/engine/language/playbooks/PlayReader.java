@@ -1,5 +1,6 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
@@ -43,14 +44,14 @@ record PlayReader(Expansion expansion, Play play) {
         return nodes;
     }
 
-    private PlayNode readTask(Task task) {
+    PlayNode readTask(Task task) {
         expansion.warnAboutKeywordsWithoutEffect(task);
         if (task.own().keys().contains("block")) {
             rejectKeys(
                     task,
                     "a block",
                     key -> !key.matches("block|rescue|always")
-                            && (!Task.KEYWORDS.contains(key) || key.matches("loop|register|until")));
+                            && (!TaskSyntax.KEYWORDS.contains(key) || key.matches("loop|register|until")));
             return new PlayNode.Block(
                     task.own().position(),
                     readTasks(task.find("block"), task),
@@ -150,7 +151,7 @@ record PlayReader(Expansion expansion, Play play) {
             expansion.reportFailures(item, () -> {
                 var entry = item instanceof Mapping mapping ? mapping : new Mapping(item.position(), List.of());
                 var task = parent.createChild(
-                        Task.filter(entry, key -> Task.KEYWORDS.contains(key) && !key.equals("vars")));
+                        Task.filter(entry, key -> TaskSyntax.KEYWORDS.contains(key) && !key.equals("vars")));
                 var name = Task.find(entry, "role")
                         .or(() -> Task.find(entry, "name"))
                         .orElse(item);
@@ -185,7 +186,7 @@ record PlayReader(Expansion expansion, Play play) {
         boolean repeats = inclusion
                 .map(Inclusion::allowsDuplicates)
                 .orElse(meta.get("allow_duplicates") instanceof Scalar flag && Boolean.TRUE.equals(flag.toJavaValue()));
-        var parameters = Task.filter(entry, key -> !Task.KEYWORDS.contains(key) && !key.equals("role"));
+        var parameters = Task.filter(entry, key -> !TaskSyntax.KEYWORDS.contains(key) && !key.equals("role"));
         List<Object> identity = List.of(
                 directory,
                 inclusion.isPresent(),
@@ -243,7 +244,9 @@ record PlayReader(Expansion expansion, Play play) {
             switch (node) {
                 case PlayNode.Single(var task) -> handlers.add(task);
                 case PlayNode.Block block -> addHandlers(block.tasks(), handlers);
-                case PlayNode.RoleRun _ -> throw Refusals.create("wrong-value", "a handler cannot import a role", "");
+                case PlayNode.RunbookStep step -> addHandlers(List.of(step.node()), handlers);
+case PlayNode.Batches batches -> addHandlers(List.of(batches.node()), handlers);
+case PlayNode.RoleRun _ -> throw Refusals.create("wrong-value", "a handler cannot import a role", "");
             }
         }
     }

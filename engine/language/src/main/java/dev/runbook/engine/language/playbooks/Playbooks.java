@@ -5,25 +5,17 @@ import dev.runbook.api.step.StepType;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
-import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
-import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
-import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.AnsibleContent;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
-import dev.runbook.engine.language.Step;
-import dev.runbook.engine.language.StepWhenCondition;
-import dev.runbook.engine.language.expression.ExpressionScope;
-import dev.runbook.engine.language.expression.ParameterBindingResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Runs the plays of a playbook, or the roles that a runbook includes. See docs/reference/playbooks.md. */
+/** Runs the plays of a playbook, or a runbook as one play. See docs/reference/playbooks.md. */
 public final class Playbooks {
     /** The argument that makes every connection use sudo, because a task has {@code become}. */
     public static final RunbookLoadRequest.InputArgument ESCALATION =
@@ -40,29 +32,18 @@ public final class Playbooks {
     void run(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
 
         expansion.problems.addAll(loaded.warnings());
-        for (var step : loaded.runbook().steps()) {
-            var content = AnsibleContent.of(step);
-            expansion.writer.setTemplate(step);
-            expansion.includingStep = content;
-            content.map(AnsibleContent::call)
-                    .ifPresentOrElse(
-                            call -> expansion.reportFailures(call.key(), () -> {
-                                if (call.name().equals(AnsibleContent.PLAYBOOK)) {
-                                    request.values().stream()
-                                            .filter(value -> !value.equals(ESCALATION))
-                                            .forEach(this::addExtraVariables);
-                                    runPlaybook(
-                                            request.environment()
-                                                    .workingDirectory()
-                                                    .resolve(request.runbook())
-                                                    .normalize(),
-                                            List.of());
-                                } else if (step.isSelectedBy(loaded.tags())) {
-                                    runRole(step, call, loaded);
-                                }
-                            }),
-                            () -> expansion.addStep(step));
-        }
+        var file = request.environment().workingDirectory().resolve(request.runbook()).normalize();
+var start = new Mapping(loaded.runbook().steps().getFirst().position(), List.of());
+var play = loaded.runbook().play();
+expansion.reportFailures(start, () -> {
+if (play.isPresent()) {
+new PlayRun(expansion, start, file.resolveSibling("")).runRunbook(play.get());
+} else {
+request.values().stream().filter(value -> !value.equals(ESCALATION)).forEach(this::addExtraVariables);
+runPlaybook(file, List.of());
+}
+});
+expansion.typedSteps.lint();
         if (!expansion.hasSelectedHosts()
                 && !expansion.mayUseAnyHost
                 && expansion.writer.countSteps() == 0
@@ -74,30 +55,6 @@ public final class Playbooks {
         }
     }
 
-    private void runRole(Step step, MappingEntry call, RunbookLoadResult.LoadedRunbook loaded) {
-        var hosts = expansion.selectHosts(step.hosts()).stream()
-                .filter(state -> switch (step.when()
-                        .orElse(new StepWhenCondition.LiteralCondition(true))
-                        .evaluate(new ExpressionScope(state.host, loaded.inputs(), Map.of(), expansion.run.id()))) {
-                    case ParameterBindingResult.BoundValue<Boolean>(var holds) -> holds;
-                    case ParameterBindingResult.BindFailure<Boolean>(var causes) ->
-                        throw JinjaException.of(JinjaException.Kind.INVALID, causes.getFirst());
-                })
-                .toList();
-        var directory = expansion.files.getDirectoryOf(call.key());
-        // A runbook does not mark its templates, so the call is read again in the dialect of playbooks.
-        var arguments = call.value() instanceof Mapping mapping
-                ? new Mapping(
-                        mapping.position(),
-                        mapping.entries().stream()
-                                .map(entry -> entry.value() instanceof Scalar text && text.isTemplate()
-                                        ? new MappingEntry(entry.key(), FreeForm.createScalar(text, text.text()))
-                                        : entry)
-                                .toList())
-                : call.value();
-        new PlayRun(expansion, new Mapping(step.position(), List.of()), directory)
-                .runRole(hosts, new MappingEntry(call.key(), arguments));
-    }
 
     private void addExtraVariables(RunbookLoadRequest.InputArgument argument) {
         var text = argument.text().strip();

@@ -126,7 +126,8 @@ final class Stages {
         if (count == 0) {
             return;
         }
-        if (!isForecast() && hasNewErrors()) {
+        expansion.typedSteps.lintBeforeStage();
+if (!isForecast() && hasNewErrors()) {
             throw new RunFailedException();
         }
         expansion.files.recordStage(writer.listPendingControllerPaths());

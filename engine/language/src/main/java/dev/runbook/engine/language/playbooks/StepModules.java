@@ -10,7 +10,6 @@ import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepContext;
-import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.jinja.JinjaException;
@@ -77,7 +76,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                         .convertParameters(type, values, scope.task.own().position())
                         .orElseThrow(() -> JinjaException.of(JinjaException.Kind.INVALID, problems.getFirst())));
         var otherUser = new TaskUser(scope).findOtherUser();
-        if (type.outputs().stream().anyMatch(StepOutputDeclaration::atRunTime)) {
+        if (module.equals("uri")) {
             if (otherUser.isPresent()
                     && !TaskEvaluator.readEnvironment(scope).keySet().stream()
                             .allMatch(name -> name.matches("(?i)\\w+_proxy"))) {
@@ -119,7 +118,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         }
     }
 
-    /** A step whose result can be read consists of one HTTP request, which needs no facts. */
+    /** The step consists of one HTTP request, which needs no facts. */
     private <P extends Record> Outcome toRequest(StepType<P> type, P parameters) {
         var context = new StepContext(
                 scope.state.name(),
@@ -138,7 +137,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         return new Outcome.Command(action, Outcome.Purpose.REQUEST, StepModules::describeResponse);
     }
 
-    private static Map<String, Object> describeResponse(CommandResult response) {
+    static Map<String, Object> describeResponse(CommandResult response) {
         var fields = new HashMap<String, Object>();
         // A smaller number is the exit status of curl.
         fields.put("status", response.code() >= 100 ? response.code() : -1L);

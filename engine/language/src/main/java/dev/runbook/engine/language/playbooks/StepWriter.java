@@ -3,6 +3,8 @@ package dev.runbook.engine.language.playbooks;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
+import dev.runbook.engine.language.LintRuleSuppression;
+import dev.runbook.engine.language.RunbookPlay;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.StepBlock;
 import dev.runbook.engine.language.StepWhenCondition;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,36 +53,43 @@ final class StepWriter {
 
     private int nextIndex;
 
-    /** The step of the runbook that is being expanded, with the hosts and blocks of the current batch. */
-    private Step template;
+    private HostPattern hosts = HostPattern.all();
+private List<StepBlock> blocks = List.of();
 
-    StepWriter(Step first, int nextIndex) {
-        this.template = first;
+/** The step of a runbook to which the current task belongs. */
+private Optional<Step> source = Optional.empty();
+
+/** The definition of the current task, if that is a typed step. */
+private Optional<Step> typed = Optional.empty();
+
+private boolean runsOnce;
+
+    StepWriter(int nextIndex) {
+        
         this.nextIndex = nextIndex;
     }
 
-    void setTemplate(Step step) {
-        template = step;
-    }
+HostPattern hosts() {
+return hosts;
+}
+
+void setHosts(HostPattern pattern) {
+hosts = pattern;
+}
+
+/** Makes the following steps belong to a task. */
+void beginTask(Task task, Optional<Step> definition, boolean hasRunOnce) {
+source = task.source().map(RunbookPlay.Single::step);
+typed = definition;
+runsOnce = hasRunOnce && definition.isPresent();
+}
 
     /** Makes the following steps run on the given hosts, as one batch of a rolling update if {@code batchSize} is present. */
     void beginBatch(HostPattern hosts, OptionalInt batchSize, SourcePosition position) {
-        var blocks = batchSize.isPresent()
-                ? List.of(new StepBlock(nextIndex, hosts, batchSize, position))
-                : List.<StepBlock>of();
-        template = createStep(
-                template.name(),
-                hosts,
-                blocks,
-                new Kind(ActionStep.MESSAGE, Optional.empty(), false, Optional.empty()),
-                Map.of(),
-                template.call());
+        this.hosts = hosts;
+blocks = batchSize.isPresent() ? List.of(new StepBlock(nextIndex++, hosts, batchSize, position)) : List.of();
     }
 
-    /** Adds a step of a runbook as it is. */
-    void add(Step step) {
-        steps.add(new Written(step, List.of(), false, List.of(new Effects(true, Optional.empty()))));
-    }
 
     void add(Entry entry) {
         entries.computeIfAbsent(entry.part().host, _ -> new ArrayList<>()).add(entry);
@@ -103,8 +113,8 @@ final class StepWriter {
                 }
             }
             entries.values().removeIf(List::isEmpty);
-            var call = StepInvocation.ofValues(first.kind().type(), parameters, first.key());
-            var step = createStep(first.name(), template.hosts(), template.blocks(), first.kind(), tasks, call);
+            StepInvocation<?> call = typed.isPresent() && typed.get().call().type().equals(first.kind().type()) ? typed.get().call().withHostParameters(parameters) : StepInvocation.ofValues(first.kind().type(), parameters, first.key());
+var step = createStep(nextIndex++, first.name(), first.kind(), Optional.of(new StepWhenCondition.TaskCondition(tasks)), call);
             parts.forEach(part -> part.assignTo(step.index()));
             steps.add(new Written(step, parts, first.kind().isJudged(), effects));
         }
@@ -158,29 +168,16 @@ final class StepWriter {
         return steps.stream().flatMap(step -> step.effects().stream());
     }
 
-    private Step createStep(
-            String name,
-            HostPattern hosts,
-            List<StepBlock> blocks,
-            Kind kind,
-            Map<String, HostTask> tasks,
-            StepInvocation<?> call) {
-        return new Step(
-                nextIndex++,
-                name,
-                Optional.empty(),
-                hosts,
-                kind.delegate().flatMap(new HostPatternParser(_ -> {})::parseArgument),
-                Optional.of(new StepWhenCondition.TaskCondition(tasks)),
-                kind.timeout(),
-                false,
-                false,
-                Set.of("always"),
-                template.onFailure(),
-                template.suppressions(),
-                call,
-                blocks,
-                call.position(),
-                Optional.empty());
-    }
+/** Creates a step with the hosts and the settings of the current task. */
+Step createStep(int index, String name, Kind kind, Optional<StepWhenCondition> when, StepInvocation<?> call) {
+var onFailure = Step.FailurePolicy.ROLLBACK;
+var suppressions = new LinkedHashSet<LintRuleSuppression>();
+for (var step : Stream.concat(source.stream(), typed.stream()).toList()) {
+suppressions.addAll(step.suppressions());
+if (step.onFailure() != Step.FailurePolicy.ROLLBACK) {
+onFailure = step.onFailure();
+}
+}
+return new Step(index, name, typed.flatMap(Step::id), hosts, kind.delegate().flatMap(new HostPatternParser(_ -> {})::parseArgument), when, kind.timeout(), runsOnce, typed.filter(Step::ifPresent).isPresent(), Set.of("always"), onFailure, List.copyOf(suppressions), call, blocks, typed.map(Step::position).orElse(call.position()));
+}
 }

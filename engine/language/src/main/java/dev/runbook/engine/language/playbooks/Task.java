@@ -1,5 +1,8 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.engine.language.RunbookPlay;
+import dev.runbook.engine.language.TaskSyntax;
+import dev.runbook.engine.language.StepWhenCondition;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
@@ -22,17 +25,13 @@ import java.util.stream.Stream;
  * @param parents the keys of the play, roles, blocks and imports around it, outermost first
  * @param roles the chain of roles that leads to it, outermost first
  * @param parameters the variables of the dynamic includes around it, as YAML or as evaluated values
+ * @param source the step of a runbook that this task is, or that has included this task
  */
-record Task(Mapping own, List<Mapping> parents, List<Role> roles, Map<String, Object> parameters) {
-    /** The keys of a task that are not a module, from Ansible's list of playbook keywords. */
-    static final Set<String> KEYWORDS = Set.of("""
-            name when tags notify listen register vars args loop loop_control changed_when failed_when ignore_errors \
-            until retries delay timeout become become_user become_method become_flags become_exe environment \
-            delegate_to delegate_facts run_once no_log check_mode diff throttle any_errors_fatal ignore_unreachable \
-            collections debugger async poll connection remote_user port module_defaults""".split(" ", -1));
+record Task(Mapping own, List<Mapping> parents, List<Role> roles, Map<String, Object> parameters, Optional<RunbookPlay.Single> source) {
+    
 
     static Task ofPlay(Mapping play) {
-        return new Task(without(play, "vars"), List.of(), List.of(), Map.of());
+        return new Task(without(play, "vars"), List.of(), List.of(), Map.of(), Optional.empty());
     }
 
     static Optional<YamlValue> find(Mapping owner, String key) {
@@ -92,22 +91,45 @@ record Task(Mapping own, List<Mapping> parents, List<Role> roles, Map<String, Ob
     }
 
     Task createChild(Mapping child) {
-        return new Task(child, Stream.concat(parents.stream(), Stream.of(own)).toList(), roles, parameters);
+        return new Task(child, Stream.concat(parents.stream(), Stream.of(own)).toList(), roles, parameters, source);
     }
 
-    Task withKeys(Mapping keys) {
-        return new Task(keys, parents, roles, parameters);
+    Task withSource(RunbookPlay.Single step) {
+return new Task(own, parents, roles, parameters, Optional.of(step));
+}
+
+/** Returns the step of a runbook that this task is. Returns empty for a task of a playbook or an included file. */
+Optional<RunbookPlay.Single> findOwnSource() {
+return source.filter(step -> step.keys().position().equals(own.position()));
+}
+
+/** Returns one of the task's conditions with the names of the place in a runbook where it is written. */
+Optional<StepWhenCondition> findRunbookCondition(YamlValue written) {
+for (var part : source.flatMap(step -> step.step().when()).map(StepWhenCondition::listParts).orElse(List.of())) {
+if (part instanceof StepWhenCondition.ExpressionCondition condition && condition.expression().position().equals(written.position())) {
+return Optional.of(part);
+}
+}
+return Optional.empty();
+}
+
+private static boolean isKeyword(String key) {
+return TaskSyntax.KEYWORDS.contains(key) || TaskSyntax.TYPED_STEP_KEYS.contains(key) || key.startsWith("with_");
+}
+
+Task withKeys(Mapping keys) {
+        return new Task(keys, parents, roles, parameters, source);
     }
 
     Task withRole(Role role) {
         return new Task(
-                own, parents, Stream.concat(roles.stream(), Stream.of(role)).toList(), parameters);
+                own, parents, Stream.concat(roles.stream(), Stream.of(role)).toList(), parameters, source);
     }
 
     Task withParameters(Map<String, Object> added) {
         var all = new HashMap<>(parameters);
         all.putAll(added);
-        return new Task(own, parents, roles, all);
+        return new Task(own, parents, roles, all, source);
     }
 
     Optional<Role> findRole() {
@@ -118,7 +140,7 @@ record Task(Mapping own, List<Mapping> parents, List<Role> roles, Map<String, Ob
     MappingEntry getCall() {
         var calls = own.entries().stream()
                 .filter(entry ->
-                        !KEYWORDS.contains(entry.name()) && !entry.name().startsWith("with_"))
+                        !isKeyword(entry.name()))
                 .toList();
         if (calls.size() != 1) {
             throw Refusals.create(
@@ -133,7 +155,7 @@ record Task(Mapping own, List<Mapping> parents, List<Role> roles, Map<String, Ob
 
     /** Returns the module without its collection, if that is one of those into which Ansible's own modules have moved. */
     String getModule() {
-        return getCall().name().replaceFirst("^(ansible\\.(builtin|legacy|posix)|community\\.general)\\.", "");
+        return TaskSyntax.removeCollection(getCall().name());
     }
 
     /** Returns whether the task includes the given kind of content, a pattern such as {@code role}. */
@@ -149,7 +171,7 @@ record Task(Mapping own, List<Mapping> parents, List<Role> roles, Map<String, Ob
                 + (find("name").orElse(null) instanceof Scalar name
                         ? name.text().strip()
                         : own.keys().stream()
-                                .filter(key -> !KEYWORDS.contains(key))
+                                .filter(key -> !isKeyword(key))
                                 .findFirst()
                                 .orElse("task")
                                 .replaceFirst(".*\\.", ""));

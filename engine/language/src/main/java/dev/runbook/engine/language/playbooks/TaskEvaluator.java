@@ -3,6 +3,7 @@ package dev.runbook.engine.language.playbooks;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.formats.text.SpellingSuggester;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
@@ -13,9 +14,9 @@ import dev.runbook.engine.jinja.JinjaTemplate;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
+import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,10 +39,7 @@ record TaskEvaluator(TaskScope scope) {
             "port", "",
             "connection", "");
 
-    /** The modules for which no step type stands. */
-    private static final List<String> OWN_MODULES = List.of("""
-            set_fact assert debug fail include_tasks include_role include_vars import_tasks import_role meta setup \
-            command shell raw stat slurp find package_facts service_facts getent""".split(" ", -1));
+    
 
     private static final int DEFAULT_RETRIES = 3;
     private static final Duration DEFAULT_DELAY = Duration.ofSeconds(5);
@@ -150,6 +148,10 @@ record TaskEvaluator(TaskScope scope) {
     }
 
     private Outcome evaluateModule(String module) {
+var typed = scope.expansion.typedSteps.find(scope.task);
+if (typed.isPresent()) {
+return new TypedTask(scope, typed.get()).evaluate();
+}
         switch (module) {
             case "set_fact" -> {
                 return setFacts();
@@ -189,11 +191,8 @@ record TaskEvaluator(TaskScope scope) {
     }
 
     private JinjaException refuseModule(String module) {
-        var known = new ArrayList<>(OWN_MODULES);
-        scope.expansion
-                .catalog
-                .types()
-                .forEach(type -> known.addAll(type.ansibleModules().keySet()));
+        var known = TaskSyntax.listModules(scope.expansion.catalog);
+known.addAll(scope.expansion.catalog.names());
         return Refusals.unsupported(
                 "the module " + module,
                 SpellingSuggester.findMostSimilarName(module, known)
@@ -323,7 +322,14 @@ record TaskEvaluator(TaskScope scope) {
     }
 
     static Optional<Duration> findTimeout(TaskScope scope) {
-        // A module that waits has its own argument for the limit.
+        var ofRunbook = scope.task.source().flatMap(source -> source.step().timeout());
+if (ofRunbook.isPresent() && scope.task.findInherited("timeout").isEmpty()) {
+return ofRunbook;
+}
+if (scope.expansion.typedSteps.find(scope.task).isPresent()) {
+return scope.findKeyword("timeout").map(Values::toText).flatMap(Durations::parse).or(() -> findNumber(scope, "timeout").filter(seconds -> seconds > 0).map(Duration::ofSeconds));
+}
+// A module that waits has its own argument for the limit.
         var argument = Optional.of(scope.task.getModule())
                 .filter(Set.of("wait_for", "reboot")::contains)
                 .map(module -> Optional.ofNullable(
@@ -359,6 +365,7 @@ record TaskEvaluator(TaskScope scope) {
 
     static Map<String, SecretText> readEnvironment(TaskScope scope) {
         var environment = new HashMap<String, SecretText>();
+scope.task.source().ifPresent(step -> environment.putAll(step.environment().evaluate(scope.toExpressionScope(), scope.expansion.files.environment, scope, scope::fail)));
         for (var written : scope.task.listInherited("environment")) {
             var own = scope.with(Map.of());
             var value = own.evaluateNow(written).orElse(Map.of());

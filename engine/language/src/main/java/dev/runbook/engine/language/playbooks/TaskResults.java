@@ -83,7 +83,8 @@ final class TaskResults {
             }
         } else {
             fields.put("changed", step.status() == StepResult.Status.CHANGED);
-            step.command().map(TaskResults::describeOutput).ifPresent(fields::putAll);
+            boolean isRequest = outcome instanceof Outcome.Change change && change.type().name().equals("uri");
+step.command().map(isRequest ? StepModules::describeResponse : TaskResults::describeOutput).ifPresent(fields::putAll);
         }
         return hasFailed ? createFailure(fields) : createPartial(fields);
     }
@@ -94,7 +95,7 @@ final class TaskResults {
         if (outcome instanceof Outcome.Command command && command.purpose() == Outcome.Purpose.PROGRAM) {
             shape.put(LazyMap.UNAVAILABLE_KEYS, UNAVAILABLE_COMMAND_FIELDS);
         } else if (outcome instanceof Outcome.Change change
-                && change.type().outputs().isEmpty()) {
+                && change.type().outputs().isEmpty() && !change.type().name().matches("command|uri")) {
             shape.putAll(createPartial(Map.of("stdout", "", "stdout_lines", "", "stderr", "", "stderr_lines", "")));
         }
         Function<Object, Object> fields = key -> {

@@ -1,5 +1,9 @@
 package dev.runbook.engine.language.playbooks;
 
+import dev.runbook.engine.language.expression.ParameterBindingResult;
+import dev.runbook.engine.language.bind.PrivateValues;
+import dev.runbook.engine.language.expression.ExpressionScope;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.yaml.YamlValue;
@@ -35,7 +39,7 @@ import java.util.stream.Stream;
  * The variables of one task on one host, in Ansible's order of precedence. Methods throw {@link JinjaException}. An
  * instance caches values, so it belongs to one evaluation.
  */
-final class TaskScope {
+final class TaskScope implements PrivateValues {
     /** The value of {@code omit}. It is random, so that data from a host cannot remove an argument. */
     private static final String OMIT = "__omit_" + UUID.randomUUID();
 
@@ -119,8 +123,12 @@ final class TaskScope {
         return expansion.privateReads > earlierPrivateReads;
     }
 
-    /** Replaces the literal parts of a text by named secrets, if the text may derive from a private variable. */
-    SecretText protect(SecretText text) {
+    @Override public int countPrivateReads() {
+return expansion.privateReads;
+}
+
+/** Replaces the literal parts of a text by named secrets, if the text may derive from a private variable. */
+    @Override public SecretText protect(SecretText text) {
         if (!hasReadPrivateValue()) {
             return text;
         }
@@ -158,14 +166,42 @@ final class TaskScope {
     private Optional<Object> find(String name) {
         return findSpecial(name)
                 .or(() -> findIn(upper, name))
-                .or(() -> expansion.findRunbookVariable(name, state.host))
+                .or(() -> task.source().flatMap(step -> step.names().findValue(name, toExpressionScope(), task.own().position())))
                 .or(() -> findFact(name))
                 .or(() -> state.host.vars().containsKey(name)
                         ? Optional.empty()
                         : findIn(defaults, name).or(() -> findFallback(name)));
     }
 
-    private Optional<Object> findIn(List<Map<String, Object>> layers, String name) {
+    /** Returns the variables for an expression that the loader has checked. Such an expression has the runbook's names itself. */
+ExpressionScope toExpressionScope() {
+return new ExpressionScope(state.host, expansion.loaded.inputs(), Map.of(), expansion.run.id(), name -> {
+if (name.startsWith("steps.")) {
+return expansion.typedSteps.findOutput(name, state.name());
+}
+if (name.equals("omit")) {
+return Optional.of(JinjaValue.None.NONE);
+}
+boolean isDeclared = task.source().flatMap(step -> step.names().findVariable(name)).isPresent();
+return isDeclared ? findIn(upper, name) : find(name);
+});
+}
+
+/** Throws the problem of an expression that the loader has checked. The report of the task names the host. */
+void fail(Problem problem) {
+var failure = JinjaException.of(JinjaException.Kind.INVALID, problem.withSummary(problem.summary().replaceFirst("^on host " + Pattern.quote(state.name()) + "[:,] ", "")));
+throw problem.where() instanceof Problem.ProblemLocation.FileLocation(var position) ? failure.at(position) : failure;
+}
+
+/** Returns {@code inputs}, {@code run} or {@code steps}. A playbook has only the outputs of its typed steps. */
+private Optional<Object> findNamespace(String name) {
+if (task.source().isEmpty() && !name.equals("steps")) {
+return Optional.empty();
+}
+return expansion.typedSteps.reader.listNames(task.source()).findNamespace(name, toExpressionScope(), task.own().position());
+}
+
+private Optional<Object> findIn(List<Map<String, Object>> layers, String name) {
         return findWritten(layers, name).map(this::read);
     }
 
@@ -307,7 +343,8 @@ final class TaskScope {
     private Optional<Object> findFallback(String name) {
         return Optional.ofNullable(
                 switch (name) {
-                    case "lookup", "query", "q" -> new Lookups(this).createFunction(!name.equals("lookup"));
+                    case "inputs", "run", "steps" -> findNamespace(name).orElse(null);
+case "lookup", "query", "q" -> new Lookups(this).createFunction(!name.equals("lookup"));
                     case "ansible_failed_task", "ansible_failed_result" -> orUndefined(name, Optional.empty());
                     case "ansible_managed" -> expansion.files.findSetting(name).orElse("Ansible managed");
                     case "ansible_connection" -> state.host.isImplicitLocalhost() ? "local" : "ssh";
@@ -447,7 +484,15 @@ final class TaskScope {
         if (scalar.isNull()) {
             return true;
         }
-        var value = JinjaTemplate.parseCondition(scalar).evaluate(this::lookUp);
+        var checked = task.findRunbookCondition(scalar);
+if (checked.isPresent()) {
+var result = checked.get().evaluate(toExpressionScope());
+if (result instanceof ParameterBindingResult.BindFailure<Boolean>(var causes)) {
+fail(causes.getFirst());
+}
+return result.equals(new ParameterBindingResult.BoundValue<>(true));
+}
+var value = JinjaTemplate.parseCondition(scalar).evaluate(this::lookUp);
         if (!(value instanceof Boolean)) {
             var problem = ExpressionErrors.createNotBooleanProblem(
                     scalar.position(), "the condition does not evaluate to true or false");

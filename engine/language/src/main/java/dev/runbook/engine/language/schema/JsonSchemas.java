@@ -1,5 +1,7 @@
 package dev.runbook.engine.language.schema;
 
+import dev.runbook.engine.language.TaskSyntax;
+import java.util.TreeSet;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.language.RunbookKeywords;
@@ -43,11 +45,8 @@ public final class JsonSchemas {
         definitions.withObject("/namedValues/propertyNames").put("pattern", RunbookKeywords.buildNameRegex());
         addStepKeys(definitions.withObject("/block/properties"), RunbookKeywords.BLOCK_KEYS);
         addStepKeys(definitions.withObject("/include/properties"), RunbookKeywords.INCLUDE_KEYS);
-        addStepKeys(definitions.withObject("/meta/properties"), RunbookKeywords.META_KEYS);
-        addStepKeys(definitions.withObject("/role/properties"), RunbookKeywords.ROLE_KEYS);
-        addStepKeys(definitions.withObject("/block/properties"), List.of("listen"));
-        addStepKeys(definitions.withObject("/include/properties"), List.of("listen"));
-        addInputTypes(definitions.withObject("/input"));
+        addModules(definitions.withObject("/task"), catalog);
+addInputTypes(definitions.withObject("/input"));
         for (var type : catalog.types()) {
             var name = "step-" + type.name();
             definitions.set(
@@ -74,7 +73,29 @@ public final class JsonSchemas {
         keys.forEach(key -> properties.putIfAbsent(key, createSchemaReference("step/properties/" + key)));
     }
 
-    /** Adds the runbook input types to the JSON Schema, each with a constraint on its default value. */
+    /** Lets a task have Ansible's keywords, and requires a module in a form that is not a typed step. */
+private static void addModules(ObjectNode task, Catalog catalog) {
+var properties = task.withObject("/properties");
+addStepKeys(properties, RunbookKeywords.MODULE_KEYS);
+addStepKeys(properties, RunbookKeywords.TASK_KEYS);
+properties.putObject("timeout");
+new TreeSet<>(TaskSyntax.KEYWORDS).forEach(key -> properties.putIfAbsent(key, YAML.createObjectNode()));
+var modules = TaskSyntax.listModules(catalog);
+var pattern = "^(" + TaskSyntax.COLLECTION + ")?(" + String.join("|", modules) + ")$";
+task.withObject("/patternProperties").putObject(pattern);
+task.withObject("/not/propertyNames/not").put("pattern", pattern);
+for (var module : modules) {
+if (catalog.find(module).isPresent()) {
+var forms = properties.putObject(module).putArray("anyOf");
+forms.add(createTypeSchema("string").put("pattern", module.equals("command") ? "" : "^\\w+="));
+for (var argument : TaskSyntax.MODULE_ARGUMENTS.getOrDefault(module, List.of())) {
+forms.addObject().put("type", "object").putArray("required").add(argument);
+}
+}
+}
+}
+
+/** Adds the runbook input types to the JSON Schema, each with a constraint on its default value. */
     private static void addInputTypes(ObjectNode input) {
         new TreeMap<>(RunbookKeywords.INPUT_TYPES).forEach((name, type) -> {
             input.withArray("/anyOf/0/enum").add(name);
@@ -113,7 +134,7 @@ public final class JsonSchemas {
             case ParameterSchema.PathSchema _ -> createSchemaReference("path");
             case ParameterSchema.SecretSchema _,
                     ParameterSchema.SecretTextSchema _,
-                    ParameterSchema.RunTimeTemplateSchema _ -> createTypeSchema("string", "number", "boolean");
+                    ParameterSchema.MessageSchema _ -> createTypeSchema("string", "number", "boolean");
             case ParameterSchema.EnumSchema(var names) ->
                 YAML.createObjectNode().set("enum", YAML.valueToTree(names.keySet()));
             case ParameterSchema.ConditionSchema() -> createTypeSchema("string", "boolean");

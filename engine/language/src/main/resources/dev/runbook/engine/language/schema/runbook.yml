@@ -49,32 +49,23 @@ $defs:
         if: {required: [include]}
         then: {$ref: '#/$defs/include'}
         else:
-          if: {required: [meta]}
-          then: {$ref: '#/$defs/meta'}
-          else:
-            if: {required: [include_role]}
-            then: {$ref: '#/$defs/role'}
-            else: {$ref: '#/$defs/step'}
+          anyOf: [{$ref: '#/$defs/step'}, {$ref: '#/$defs/task'}]
   names:
     anyOf: [{type: [string, 'null']}, {type: array, items: {type: string}}]
-  meta:
+  # JsonSchemas adds the modules and the keywords.
+  task:
+    description: 'A task with an Ansible module. `runbook validate` checks its arguments.'
     type: object
     additionalProperties: false
-    properties:
-      meta: {description: 'Runs the handlers that have been notified so far.', const: flush_handlers}
-  role:
-    type: object
-    additionalProperties: false
-    properties:
-      include_role:
-        description: 'An Ansible role, by name or with the parameters of the Ansible module.'
-        type: [string, object]
+    patternProperties: {'^with_': {}}
   # JsonSchemas adds the keys that blocks and includes have in common with steps.
   block:
     type: object
     additionalProperties: false
     properties:
       block: {description: 'Steps that share the other keys of this block.', $ref: '#/$defs/steps'}
+      rescue: {description: 'Steps that run on the hosts on which a step of the block has failed.', $ref: '#/$defs/steps'}
+      always: {description: 'Steps that run after the block, also after a failure.', $ref: '#/$defs/steps'}
       serial: {$ref: '#/$defs/serial'}
   include:
     type: object
@@ -149,6 +140,7 @@ $defs:
   step:
     type: object
     additionalProperties: false
+    patternProperties: {'^with_': {}}
     properties:
       name: {description: 'The name of the step in plans and messages. May refer to inputs.', $ref: '#/$defs/inputText'}
       id:
@@ -185,15 +177,19 @@ $defs:
         description: 'Environment variables for command and uri steps. Steps inherit them from the runbook, blocks and includes. The values may contain secrets.'
         anyOf: [{type: [object, 'null'], additionalProperties: {type: [string, number, boolean]}}, {$ref: '#/$defs/expression'}]
       retries:
-        description: 'How many times a command or uri step is tried again after a failed attempt.'
+        description: 'How many times the step is tried again after a failed attempt.'
         anyOf: [{type: [integer, 'null'], minimum: 0}, {$ref: '#/$defs/expression'}]
       delay:
-        description: 'The pause between two attempts. The default is 5s.'
-        anyOf: [{$ref: '#/$defs/duration'}, {$ref: '#/$defs/expression'}, {type: 'null'}]
-      until:
-        description: 'A Jinja condition on `result` that an attempt of a read-only command or a uri step must meet.'
-        type: [boolean, string, 'null']
+        description: 'The pause between two attempts, in seconds. The default is 5. A get-url step takes a duration.'
+        anyOf: [{type: number}, {$ref: '#/$defs/duration'}, {$ref: '#/$defs/expression'}, {type: 'null'}]
+      until: {description: 'A condition on the registered result that an attempt must meet.', $ref: '#/$defs/step/properties/when'}
+      changed_when: {description: 'A condition that decides whether the step has changed something.', $ref: '#/$defs/step/properties/when'}
+      failed_when: {description: 'A condition that decides whether the step has failed.', $ref: '#/$defs/step/properties/when'}
+      register: {description: 'The variable that receives the result of the step.', type: string}
+      loop_control: {description: 'The settings of the loop, such as `loop_var` and `label`.', type: object}
+      ignore_errors: {description: 'Whether the run continues if the step fails.', $ref: '#/$defs/step/properties/no_log'}
+      diff: {description: 'Whether the plan shows the changes to a file.', $ref: '#/$defs/step/properties/no_log'}
       no_log:
-        description: 'Whether to discard the output of a command or uri step instead of recording it in the journal.'
+        description: 'Whether to keep the output of the step out of the journal.'
         anyOf: [{type: [boolean, 'null']}, {$ref: '#/$defs/expression'}]
       allow: {$ref: '#/$defs/allow'}

@@ -9,11 +9,11 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.api.step.RunIdentity;
+import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.engine.language.Concealment;
-import dev.runbook.engine.language.HandlerCall;
 import dev.runbook.engine.language.Runbook;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.Step;
@@ -23,7 +23,6 @@ import dev.runbook.engine.language.bind.StepInvocation;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.expression.ParameterBindingResult;
-import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.playbooks.Forecast;
 import dev.runbook.engine.language.playbooks.StepResult;
 import java.util.ArrayList;
@@ -68,8 +67,6 @@ public final class Planner {
     /** The effects of the steps planned so far. */
     private final Set<HostStateFlag> earlierEffects = new HashSet<>();
 
-    private final CommandOutputRegistrar results = new CommandOutputRegistrar();
-    private final NotificationTracker notifications = new NotificationTracker();
     private final TriggerPlanner triggers = new TriggerPlanner();
     private final ContentConcealer concealer;
     private final StageContext stage;
@@ -108,7 +105,10 @@ public final class Planner {
             RunIdentity run,
             ControllerFileAccess files,
             StageContext stage) {
-        this.stage = stage;
+        if (loaded.runbook().hasAnsibleContent()) {
+throw new IllegalArgumentException("the interpreter must turn the tasks of " + loaded.runbook().file() + " into steps first");
+}
+this.stage = stage;
         this.concealer = new ContentConcealer(stage.earlier().privateFiles());
         earlierEffects.addAll(stage.earlier().flags());
         this.loaded = loaded;
@@ -197,10 +197,9 @@ public final class Planner {
                 applyRules(step, part, nodes);
                 steps.add(part);
                 recordPlacements(step, part, scopes);
-                if (part.canStopRollback() && step.when().orElse(null) instanceof StepWhenCondition.TaskCondition) {
+                if (part.canStopRollback() && step.call().resolvePreconditionsAndEffects(loaded.inputs()).nature() != StepConditions.StepCategory.IRREVERSIBLE && step.when().orElse(null) instanceof StepWhenCondition.TaskCondition) {
                     tasksWithoutUndo.add((part.index() + 1) + " (" + part.name() + ")");
                 }
-                notifications.recordChanges(step, part, scopes, nodes);
                 triggers.recordChanges(step, part, scopes, nodes, currentFailures.keySet());
             }
             // The state after a step that cannot be planned is unknown, so later steps would report spurious errors.
@@ -298,7 +297,7 @@ public final class Planner {
                         .noneMatch(action -> action.hasEffect(Effect.ReadsCommandResults.class)
                                 || action.streamEffects(Effect.ReceivesFile.class)
                                         .anyMatch(file -> file.sourceHost().isPresent()))
-                && step.handler().isEmpty()
+                && planned.hosts().values().stream().allMatch(plan -> plan.triggers().isEmpty()) && !stage.judgedSteps().contains(step.index())
                 && !step.runOnce();
     }
 
@@ -366,40 +365,7 @@ public final class Planner {
                 .toList();
     }
 
-    /** Returns the changes that have notified a handler, for each host that has any. */
-    private Map<String, List<NotificationTracker.Change>> takeNotifications(HandlerCall call, ScheduledStep scheduled) {
-        var notified = new LinkedHashMap<String, List<NotificationTracker.Change>>();
-        var flushed = call.hosts().select(loaded.inventory()).hosts().stream()
-                .map(InventoryHost::name)
-                .toList();
-        for (var host : scheduled.hosts()) {
-            var scope = new ExpressionScope(host, loaded.inputs(), collectStepOutputsForHost(host.name()), run.id());
-            switch (call.when()
-                    .orElse(new StepWhenCondition.LiteralCondition(true))
-                    .evaluate(scope)) {
-                case ParameterBindingResult.BindFailure<Boolean>(var causes) -> rejectCurrentStep(causes);
-                case ParameterBindingResult.BoundValue<Boolean>(Boolean holds) -> {
-                    if (holds && flushed.contains(host.name())) {
-                        notified.put(host.name(), notifications.takeNotifications(call, host.name()));
-                    }
-                }
-            }
-        }
-        notified.values().removeIf(List::isEmpty);
-        return notified;
-    }
 
-    private HostPlan addHandlerCauses(String host, HostPlan plan, List<NotificationTracker.Change> causes) {
-        if (causes.isEmpty() || plan.actions().isEmpty()) {
-            return plan;
-        }
-        var handler = NotificationTracker.addCauses(plan, causes);
-        if (handler.triggers().isPresent()) {
-            // The handler may not run, so a later step must not rely on its changes.
-            states.computeIfPresent(host, (_, state) -> state.withUnpredictableChanges());
-        }
-        return handler;
-    }
 
     /** Plans a step, and fills {@code scopes} with the scope in which each executing host was planned. */
     private PlannedStep planStep(ScheduledStep scheduled, int index, Map<String, ExpressionScope> scopes) {
@@ -407,8 +373,7 @@ public final class Planner {
         var plans = new LinkedHashMap<String, HostPlan>();
         boolean commits = false;
         questions.clear();
-        var notified =
-                step.handler().map(call -> takeNotifications(call, scheduled)).orElse(Map.of());
+        
         for (var host : scheduled.hosts()) {
             var target = scheduled.findTargetHost(host).name();
             if (!facts.hosts().containsKey(target)) {
@@ -419,10 +384,7 @@ public final class Planner {
                         "delegate the step to another host")));
                 continue;
             }
-            if (step.handler().isPresent() && !notified.containsKey(host.name())) {
-                plans.put(target, HostPlan.NOT_NOTIFIED);
-                continue;
-            }
+            
             var scope = new ExpressionScope(host, loaded.inputs(), collectStepOutputsForHost(host.name()), run.id());
             switch (step.when()
                     .map(condition -> condition.evaluate(scope))
@@ -447,10 +409,7 @@ public final class Planner {
         var names = List.copyOf(scopes.keySet());
         for (var each : scopes.entrySet()) {
             commits |= planIfTriggered(step, index, names, each.getKey(), each.getValue(), plans);
-            var causes = step.runOnce()
-                    ? notified.values().stream().flatMap(List::stream).toList()
-                    : notified.getOrDefault(each.getValue().host().name(), List.of());
-            plans.computeIfPresent(each.getKey(), (host, plan) -> addHandlerCauses(host, plan, causes));
+            
             ControllerActionValidator.checkActionsAllowedOnController(
                             step,
                             scheduled.findTargetHost(each.getValue().host()),
@@ -490,12 +449,14 @@ public final class Planner {
             Step step, int index, List<String> names, String host, ExpressionScope scope, Map<String, HostPlan> plans) {
         switch (TriggerPlanner.findTask(step, scope)
                 .map(triggers::decide)
-                .orElseGet(TriggerPlanner.Decision.Runs::new)) {
+                .orElse(new TriggerPlanner.Decision.Runs(""))) {
             case TriggerPlanner.Decision.Skipped(var note) ->
                 plans.put(host, new HostPlan(List.of(), List.of(note), List.of()));
-            case TriggerPlanner.Decision.Runs() -> {
-                return planOnHost(step, index, names, host, scope, plans);
-            }
+            case TriggerPlanner.Decision.Runs(var note) -> {
+boolean commits = planOnHost(step, index, names, host, scope, plans);
+plans.computeIfPresent(host, (_, plan) -> note.isEmpty() || plan.actions().isEmpty() ? plan : plan.withNote(note));
+return commits;
+}
             case TriggerPlanner.Decision.Open(var causes, var note) -> {
                 // The trigger may be what keeps the step from failing, so the host decides. Later steps cannot rely on
                 // the step, and their diffs start from the state before it.
@@ -535,8 +496,11 @@ public final class Planner {
                 step.timeout());
         var concealment =
                 TriggerPlanner.findTask(step, scope).map(HostTask::concealment).orElse(Concealment.NONE);
-        return switch (results.addCommandResultOutputs(
-                bindParametersAndPlanStep(step.call(), scope, context, rules), step, host)) {
+        var plan = bindParametersAndPlanStep(step.call(), scope, context, rules);
+if (plan instanceof StepPlan.PlannedActions planned && TriggerPlanner.findTask(step, scope).filter(HostTask::needsOutput).isPresent()) {
+plan = planned.withStoredResult("result-step-" + step.index());
+}
+return switch (plan) {
             case StepPlan.PlanningFailure(var causes)
             when causes.size() == 1 && causes.getFirst().code().equals(StepPlan.PlanningFailure.COMPONENT_MISSING) -> {
                 var missing = causes.getFirst();

@@ -1,5 +1,6 @@
 package dev.runbook.engine.runtime.plan;
 
+import java.util.LinkedHashSet;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.StepWhenCondition;
@@ -22,7 +23,8 @@ final class TriggerPlanner {
 
     /** What the plan knows about a task on one host. */
     sealed interface Decision {
-        record Runs() implements Decision {}
+        /** The step runs. {@code note} names the changes that trigger it, if it has triggers. */
+record Runs(String note) implements Decision {}
 
         record Skipped(String note) implements Decision {}
 
@@ -64,16 +66,19 @@ final class TriggerPlanner {
     }
 
     Decision decide(HostTask task) {
-        boolean isTriggered = task.triggers().isEmpty();
+        var certain = new LinkedHashSet<String>();
         var triggers = new ArrayList<HandlerTrigger>();
         for (var cause : task.triggers()) {
             var change = changes.get(new StepResult.Key(cause.step(), cause.host()));
             if (change != null) {
-                isTriggered |= change.isCertain();
+                if (change.isCertain()) {
+certain.add(cause.task());
+}
                 triggers.add(change.step());
             }
         }
-        var condition = task.triggers().stream()
+        boolean isTriggered = task.triggers().isEmpty() || !certain.isEmpty();
+var condition = task.triggers().stream()
                 .map(HostTask.Cause::task)
                 .distinct()
                 .collect(Collectors.joining(" or ", "runs only if ", " changes something"));
@@ -83,6 +88,6 @@ final class TriggerPlanner {
         if (task.uncertainty().isPresent()) {
             return new Decision.Open(Optional.empty(), task.uncertainty().get());
         }
-        return isTriggered ? new Decision.Runs() : new Decision.Open(Optional.of(triggers), condition);
+        return isTriggered ? new Decision.Runs(certain.isEmpty() ? "" : "triggered by " + String.join(" and ", certain)) : new Decision.Open(Optional.of(triggers), condition);
     }
 }

@@ -1,0 +1,9 @@
+package dev.runbook.api.model;
+
+/**
+ * A step parameter that is written as a Jinja condition, with or without braces.
+ *
+ * @param source the condition as written
+ * @param holds the value of the condition on the step's host
+ */
+public record EvaluatedCondition(String source, boolean holds) {}

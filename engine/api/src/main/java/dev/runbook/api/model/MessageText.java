@@ -1,0 +1,13 @@
+package dev.runbook.api.model;
+
+/**
+ * A step parameter that is shown to the user. Unlike a string parameter, it accepts a value of any type.
+ *
+ * @param text the value as Jinja prints it. An encrypted variable appears as its name.
+ */
+public record MessageText(String text) {
+@Override
+public String toString() {
+return text;
+}
+}
