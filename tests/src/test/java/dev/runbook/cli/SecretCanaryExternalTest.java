@@ -126,7 +126,7 @@ class SecretCanaryExternalTest {
     @Test
     void doesNotLeakSecretWhenSavedPlanIsAppliedAndRunIsRepeated() {
         var plan = directory.resolve("plan.json").toString();
-        runRunbook("plan", LoginAccount.SRE, "/ok",  "-o", plan).expect(ExitCode.DONE);
+        runRunbook("plan", LoginAccount.SRE, "/ok", "-o", plan).expect(ExitCode.DONE);
 
         var first = run("first", LoginAccount.SRE, "apply", plan, "--yes", "--details");
         runRunbook("apply", LoginAccount.OPS, "/ok", "--yes", "--json").expect(ExitCode.DONE);

@@ -137,14 +137,17 @@ class SecretCanaryTest {
     }
 
     @Test
-void masksSecretInRegisteredResult() throws IOException {
-Files.writeString(directory.resolve("runbook.yml"), RUNBOOK.replace("name: Print the secret and list the processes", "register: printed").replace("finally:", "  - debug: '{{ printed.stdout }}, {{ printed.stderr }}'\nfinally:"));
+    void masksSecretInRegisteredResult() throws IOException {
+        Files.writeString(
+                directory.resolve("runbook.yml"),
+                RUNBOOK.replace("name: Print the secret and list the processes", "register: printed")
+                        .replace("finally:", "  - debug: '{{ printed.stdout }}, {{ printed.stderr }}'\nfinally:"));
 
-assertThat(apply().expect(ExitCode.DONE).stdout()).contains("out ********, err ********");
-assertSucceeded();
-}
+        assertThat(apply().expect(ExitCode.DONE).stdout()).contains("out ********, err ********");
+        assertSucceeded();
+    }
 
-@Test
+    @Test
     void masksSecretInOutputOfFailedRunThatRollsBack() throws IOException {
         var result = apply("-e", "then=exit 3").expect(ExitCode.ROLLED_BACK);
 
@@ -198,7 +201,8 @@ assertSucceeded();
                         "other-state",
                         "resume",
                         id,
-                        "--details", "--from-node",
+                        "--details",
+                        "--from-node",
                         "local",
                         "--trust-plan",
                         new HostPlanFile(Files.readString(directory.resolve("host/runs/" + id + "/plan")))
@@ -219,8 +223,7 @@ assertSucceeded();
     @Test
     void appliesSavedPlanThatStoresSecretNameButNotValue() throws IOException {
         var plan = path("plan.json");
-        var planned =
-                runRunbook("plan",  "--details", "-o", plan).expect(ExitCode.DONE);
+        var planned = runRunbook("plan", "--details", "-o", plan).expect(ExitCode.DONE);
 
         assertThat(planned.stdout()).contains("which contains these secrets: token", "Finally, on the controller:");
         assertThat(run("state", "apply", plan, "--yes")

@@ -43,7 +43,8 @@ class HandlersTest extends LocalShellsTestBase {
     void planNamesTheCauseOnEachHost() throws Exception {
         try (var prepared = prepare(RELOAD + CONFIGURE)) {
             var handler = prepared.plan().steps().getLast();
-            assertThat(handler.hosts().firstEntry().getValue().notes()).contains("triggered by \"copy\" (" + directory.resolve("runbook.yml") + ":8)");
+            assertThat(handler.hosts().firstEntry().getValue().notes())
+                    .contains("triggered by \"copy\" (" + directory.resolve("runbook.yml") + ":8)");
             assertThat(handler.actionsOn("b")).isEmpty();
         }
     }

@@ -49,7 +49,7 @@ public final class AssertStep extends AbstractStepType<AssertStep.Parameters> {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        
+
         var notes = new ArrayList<String>();
         for (var condition : parameters.that()) {
             if (condition.holds()) {

@@ -8,15 +8,13 @@ import java.util.Optional;
 final class CommandSettings {
     static final String ENVIRONMENT_DOC =
             "Environment variables, which may contain secrets. Set this key at the step level, next to the step type.";
-    
+
     static final String DELAY_DOC =
             "Time to wait between attempts. Set this key at the step level, next to the step type.";
-    
+
     static final String NO_LOG_DOC =
             "Whether to discard the output instead of recording it in the journal. Set this key at the step level,"
                     + " next to the step type.";
-
-    
 
     private CommandSettings() {}
 
@@ -33,5 +31,4 @@ final class CommandSettings {
             throw new IllegalArgumentException("retries must not be negative");
         }
     }
-
 }

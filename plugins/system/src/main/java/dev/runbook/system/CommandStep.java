@@ -62,13 +62,13 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             @Doc("The exit statuses that mean success.") @Default("[0]")
             List<Integer> okCodes,
 
-            @Doc("Whether it is safe to run the command again after an interrupted attempt. If true, `resume` repeats the"
-                    + " command without asking.")
+            @Doc(
+                    "Whether it is safe to run the command again after an interrupted attempt. If true, `resume` repeats the"
+                            + " command without asking.")
             @Default("false")
             boolean repeatable,
 
             @Doc(CommandSettings.ENVIRONMENT_DOC) Map<String, SecretText> environment,
-            
 
             @Doc(CommandSettings.NO_LOG_DOC) @Default("false")
             boolean noLog) {
@@ -87,14 +87,12 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             }
             changes.forEach(path -> PathSteps.validatePath("changes", path));
             CommandOptions.validate(environment, okCodes);
-            
+
             if (!changes.isEmpty() && !restarts.isEmpty()) {
                 throw new IllegalArgumentException(
                         "`changes` cannot be combined with `restarts`; restart the service in a later step or in a"
                                 + " handler");
             }
-            
-            
         }
 
         CommandSideEffect sideEffect() {
@@ -120,7 +118,6 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
         // A command must not run after its files could not be saved.
         return !hasRestartsParameter(parameters) && !hasItems(parameters.field("changes"));
     }
-
 
     /** Returns whether the runbook may declare that the command restarts a service. */
     public static boolean hasRestartsParameter(RawStepParameter parameters) {
@@ -153,7 +150,6 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
                         parameters.okCodes(),
                         parameters.repeatable(),
                         parameters.noLog(),
-                        Optional.empty(),
                         Optional.empty(),
                         Optional.empty()));
         var actions = new ArrayList<Action>();

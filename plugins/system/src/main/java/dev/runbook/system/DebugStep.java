@@ -1,6 +1,5 @@
 package dev.runbook.system;
 
-import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.model.MessageText;
 import dev.runbook.api.step.AbstractStepType;
@@ -33,6 +32,7 @@ public final class DebugStep extends AbstractStepType<DebugStep.Parameters> {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return StepPlan.PlannedActions.of(List.of(new ControllerEvaluatedAction.PrintMessage(RunTimeText.of(parameters.msg().text()))));
+        return StepPlan.PlannedActions.of(List.of(
+                new ControllerEvaluatedAction.PrintMessage(parameters.msg().text())));
     }
 }

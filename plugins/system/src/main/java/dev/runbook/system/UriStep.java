@@ -52,7 +52,6 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
             boolean followRedirects,
 
             @Doc(CommandSettings.ENVIRONMENT_DOC) Map<String, SecretText> environment,
-            
 
             @Doc(CommandSettings.NO_LOG_DOC) @Default("false")
             boolean noLog) {
@@ -69,7 +68,6 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
                 throw new IllegalArgumentException("status_code must list HTTP status codes from 200 to 599");
             }
             CommandOptions.validate(environment, List.of(0));
-            
         }
     }
 
@@ -91,7 +89,6 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
         return true;
     }
 
-
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var headers = new HashMap<>(parameters.headers());
@@ -109,7 +106,6 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
                 parameters.statusCode(),
                 true,
                 parameters.noLog(),
-                Optional.empty(),
                 Optional.of(new CommandOptions.HttpRequest(parameters.url(), headers, parameters.body())),
                 Optional.empty());
         return StepPlan.PlannedActions.of(List.of(new RunCommandAction(

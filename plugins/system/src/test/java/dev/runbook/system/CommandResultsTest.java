@@ -349,8 +349,6 @@ class CommandResultsTest extends LocalShellsTestBase {
         assertThat(directory.resolve("rolled-back")).exists();
     }
 
-    
-
     @Test
     void usesResultsInConditionAndLoop() throws Exception {
         Files.createFile(directory.resolve("pending-b"));
@@ -368,8 +366,6 @@ class CommandResultsTest extends LocalShellsTestBase {
         assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
         assertThat(messages).containsExactly("b: x", "b: y");
     }
-
-
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -419,7 +415,7 @@ class CommandResultsTest extends LocalShellsTestBase {
         Files.writeString(directory.resolve("secret"), "sample-value");
         var values = Files.writeString(directory.resolve("values.yml"), "word: sample-value");
         extraVariables.add(new RunbookLoadRequest.InputArgument("@" + values, "-e"));
-        
+
         var result = apply("""
             inputs: {word: {type: secret}}
             steps:
@@ -431,7 +427,5 @@ class CommandResultsTest extends LocalShellsTestBase {
         assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
         assertThat(messages).contains("a: ********", "b: ********");
         assertThat(engine.store().journalPath(result.run())).content().doesNotContain("sample-value");
-
-        
     }
 }

@@ -87,12 +87,12 @@ class PausedRunTest {
     }
 
     @Test
-    void resumeRepeatsCommandThatAnAssertionReads() throws IOException {
+    void resumeRepeatsReadOnlyCommandThatGuardsChange() throws IOException {
         var run = new LocalHostsRun(Catalog.installed(), directory, """
             hosts: a
             steps:
-              - {id: state, command: {argv: [cat, /var/lib/state], read_only: true}}
-              - assert: {that: "steps.state.stdout == 'healthy'"}
+              - command: {argv: [grep, -x, healthy, /var/lib/state], read_only: true}
+              - debug: checked
               - command: {argv: [mkdir, /var/lib/changed], irreversible: true}
             """, a);
         Files.writeString(a.disk().resolve("state"), "healthy");
@@ -101,22 +101,6 @@ class PausedRunTest {
 
         assertThat(run.resume()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
         assertThat(a.disk().resolve("changed")).doesNotExist();
-    }
-
-    @Test
-    void resumeKeepsMeasurementThatLaterStepReads() throws IOException {
-        var run = new LocalHostsRun(Catalog.installed(), directory, """
-            hosts: a
-            steps:
-              - {id: before, command: {argv: [cat, /var/lib/state], read_only: true}}
-              - assert: {that: "steps.before.stdout == 'old'"}
-              - command: {argv: [mkdir, /var/lib/changed], irreversible: true}
-            """, a);
-        Files.writeString(a.disk().resolve("state"), "old");
-        run.applyUntil(event -> event instanceof RunEvent.StepEnded ended && ended.step() == 0);
-        Files.writeString(a.disk().resolve("state"), "new");
-
-        assertThat(run.resume()).isInstanceOf(RunOutcome.SuccessOutcome.class);
     }
 
     private static void assertStuck(RunOutcome outcome, String message) {

@@ -1,8 +1,6 @@
 package dev.runbook.api.action;
 
-import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.SecretText;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -21,23 +19,7 @@ import java.util.stream.Stream;
  * @param resultName the name under which the host stores the result, if later steps can use the result
  * @param concealed true after {@link Action#conceal}, and otherwise empty. Later steps can still use the result.
  */
-public record CommandOptions(
-        Map<String, SecretText> environment,
-        List<Integer> okCodes,
-        boolean repeatable,
-        boolean discardsOutput,
-        Optional<RetryPolicy> retry,
-        Optional<HttpRequest> request,
-        Optional<String> resultName,
-        Optional<Boolean> concealed) {
-    /**
-     * The policy for retrying a user-defined command.
-     *
-     * @param retries the maximum number of attempts after the first attempt
-     * @param delay the pause between two attempts
-     * @param until a condition that must hold for an attempt to succeed, in addition to an accepted exit status
-     */
-    public record RetryPolicy(int retries, Duration delay, Optional<RunTimeExpression> until) {}
+public record CommandOptions(Map<String, SecretText> environment, List<Integer> okCodes, boolean repeatable, boolean discardsOutput, Optional<HttpRequest> request, Optional<String> resultName, Optional<Boolean> concealed) {
 
     /**
      * The URL, headers and body of an HTTP request. They may contain secrets, so curl reads them from its standard
@@ -68,10 +50,10 @@ public record CommandOptions(
             List<Integer> okCodes,
             boolean repeatable,
             boolean discardsOutput,
-            Optional<RetryPolicy> retry,
+            
             Optional<HttpRequest> request,
             Optional<String> resultName) {
-        this(environment, okCodes, repeatable, discardsOutput, retry, request, resultName, Optional.empty());
+        this(environment, okCodes, repeatable, discardsOutput, request, resultName, Optional.empty());
     }
 
     public CommandOptions {
@@ -82,17 +64,17 @@ public record CommandOptions(
     /** Creates command options that specify only environment variables and the exit statuses that mean success. */
     public static CommandOptions of(Map<String, SecretText> environment, List<Integer> okCodes) {
         return new CommandOptions(
-                environment, okCodes, false, false, Optional.empty(), Optional.empty(), Optional.empty());
+                environment, okCodes, false, false, Optional.empty(), Optional.empty());
     }
 
     public CommandOptions withResultName(String name) {
         return new CommandOptions(
-                environment, okCodes, repeatable, discardsOutput, retry, request, Optional.of(name), concealed);
+                environment, okCodes, repeatable, discardsOutput, request, Optional.of(name), concealed);
     }
 
     CommandOptions conceal() {
         return new CommandOptions(
-                environment, okCodes, repeatable, discardsOutput, retry, request, resultName, Optional.of(true));
+                environment, okCodes, repeatable, discardsOutput, request, resultName, Optional.of(true));
     }
 
     /**
@@ -105,7 +87,6 @@ public record CommandOptions(
                 List.of(0),
                 false,
                 discardsOutput,
-                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 concealed);

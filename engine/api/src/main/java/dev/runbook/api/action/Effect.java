@@ -1,7 +1,6 @@
 package dev.runbook.api.action;
 
 import dev.runbook.api.model.RequestedFileAttributes;
-import dev.runbook.api.model.RunTimeExpression;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -101,16 +100,9 @@ public sealed interface Effect {
     /**
      * Runs an author's command that has no undo. If the command succeeds and changes something, or if its outcome is unknown, a rollback stops after its step on all hosts.
      *
-     * @param changedWhen the author's condition for a change. Without a condition, every execution is a change.
-     * @param failedWhen the condition under which a later step fails the run because of the command's result
+     * @param canStopRollback false if the author has declared that the command never changes anything
      */
-    record HasNoUndo(Optional<RunTimeExpression> changedWhen, Optional<RunTimeExpression> failedWhen)
-            implements Effect {
-        /** Returns false if the author has declared that the command never changes anything. */
-        public boolean canStopRollback() {
-            return changedWhen.flatMap(RunTimeExpression::plannedValue).orElse(true);
-        }
-    }
+    record HasNoUndo(boolean canStopRollback) implements Effect {}
 
     /**
      * Runs a program whose changes the engine cannot see, and that therefore counts as a change whenever it runs.
@@ -124,12 +116,6 @@ public sealed interface Effect {
             this(isRepeatable, storesResult, false);
         }
     }
-
-    /** Reads the results of earlier commands, so all hosts must have finished the earlier steps. */
-    record ReadsCommandResults() implements Effect {}
-
-    /** Fails whenever it runs, so its step checks that the step's guard is false. */
-    record Fails() implements Effect {}
 
     /** Waits for a condition, which a run tests again after a pause. */
     record WaitsFor(Probe probe) implements Effect {}

@@ -2,7 +2,6 @@ package dev.runbook.api.action;
 
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.PredictedHostState;
-import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
@@ -65,12 +64,11 @@ public record RunCommandAction(
         @StoredName("effect.irreversible")
         record IrreversibleSideEffect() implements CommandSideEffect {}
 
-        /** The effect of a playbook's command without an undo. {@link Effect.HasNoUndo} describes the conditions. */
+        /** The effect of a playbook's command without an undo. {@code mayChange} is false for {@code changed_when: false}. */
         @StoredName("effect.permanent")
-        record PermanentSideEffect(Optional<RunTimeExpression> changedWhen, Optional<RunTimeExpression> failedWhen)
-                implements CommandSideEffect {
+        record PermanentSideEffect(boolean mayChange) implements CommandSideEffect {
             public PermanentSideEffect() {
-                this(Optional.empty(), Optional.empty());
+                this(true);
             }
         }
     }
@@ -84,15 +82,11 @@ public record RunCommandAction(
                         || (description.isPresent()
                                 && options.flatMap(CommandOptions::request).isEmpty()));
         var effects = new ArrayList<Effect>(List.of(run));
-        if (options.flatMap(CommandOptions::retry)
-                .flatMap(CommandOptions.RetryPolicy::until)
-                .isPresent()) {
-            effects.add(new Effect.ReadsCommandResults());
-        }
-        if (effect instanceof CommandSideEffect.PermanentSideEffect(var changedWhen, var failedWhen)) {
-            effects.add(new Effect.HasNoUndo(changedWhen, failedWhen));
+
+        if (effect instanceof CommandSideEffect.PermanentSideEffect(var mayChange)) {
+            effects.add(new Effect.HasNoUndo(mayChange));
         } else if (effect instanceof CommandSideEffect.IrreversibleSideEffect && options.isPresent()) {
-            effects.add(new Effect.HasNoUndo(Optional.empty(), Optional.empty()));
+            effects.add(new Effect.HasNoUndo(true));
         }
         return List.copyOf(effects);
     }

@@ -17,29 +17,6 @@ public record CommandResult(int code, String stdout, String stderr, boolean trun
 
     private static final int MAX_RECORDED_CHARACTERS = 32 * 1024;
 
-    /**
-     * Returns a field of the command result as a value for expressions: a Long, a String or a list of strings.
-     *
-     * @throws IllegalArgumentException if the field is based on truncated output, which could give a wrong answer
-     */
-    public Object getField(String name) {
-        return switch (name) {
-            case "code", "status" -> (long) code;
-            case "stdout", "body" -> requireCompleteStdout();
-            case "stdout_lines" -> requireCompleteStdout().lines().toList();
-            case "stderr" -> stderr;
-            default -> throw new IllegalStateException("a command result has no field named \"" + name + "\"");
-        };
-    }
-
-    private String requireCompleteStdout() {
-        if (truncated) {
-            throw new IllegalArgumentException("the output is longer than " + MAX_STDOUT_BYTES / 1024
-                    + " KiB; change the command to print only the data that the expression needs");
-        }
-        return stdout;
-    }
-
     /** Returns a copy of this result in which {@link SecretMasker} has masked the output. */
     public CommandResult withSecretsMasked() {
         return mapOutput(SecretMasker::maskSecrets);

@@ -6,8 +6,8 @@ package dev.runbook.api.model;
  * @param text the value as Jinja prints it. An encrypted variable appears as its name.
  */
 public record MessageText(String text) {
-@Override
-public String toString() {
-return text;
-}
+    @Override
+    public String toString() {
+        return text;
+    }
 }

@@ -76,12 +76,7 @@ final class HostFactGatherer {
                         fleet.nodes().keySet(), host -> fleet.node(host).executeReadOnlyActionWithoutLock(command))
                 .forEach((host, result) -> {
                     if (result instanceof ActionResult.SuccessResult success) {
-                        outputs.put(
-                                host,
-                                success.output()
-                                        .orElseThrow()
-                                        .getField("stdout")
-                                        .toString());
+                        outputs.put(host, success.output().orElseThrow().stdout());
                     } else {
                         problems.add(Problem.onHost(
                                 host,

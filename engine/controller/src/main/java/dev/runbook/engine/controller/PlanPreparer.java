@@ -113,10 +113,10 @@ final class PlanPreparer {
 
     private PlanResult lintAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run) throws UsageException {
         if (!loaded.runbook().hasAnsibleContent()) {
-return checkAndPlan(loaded, Optional.empty(), new Linter(engine.catalog()).lint(loaded), run);
-}
-// The interpreter lints the typed steps that it reaches.
-var lint = new Linter.LintResult(List.of(), List.of());
+            return checkAndPlan(loaded, Optional.empty(), new Linter(engine.catalog()).lint(loaded), run);
+        }
+        // The interpreter lints the typed steps that it reaches.
+        var lint = new Linter.LintResult(List.of(), List.of());
         var driver = new StageDriver(
                 engine, request, loaded, run, hostFacts, listener.isProbeExecutionAllowed(), new ResultsFile());
         PlanResult result = null;

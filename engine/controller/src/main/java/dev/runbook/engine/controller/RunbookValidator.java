@@ -34,10 +34,11 @@ public record RunbookValidator(Catalog catalog) {
         var loaded = checked.loaded().get();
         var problems = new LinkedHashSet<>(checked.problems());
         if (!loaded.runbook().hasAnsibleContent() || !checked.missingInputs().isEmpty()) {
-problems.addAll(new Linter(catalog).lint(loaded).problems());
-} else {
-// The loader has checked the expressions of a runbook. Their values need an inventory.
-boolean checksValues = loaded.runbook().play().isEmpty() || !request.inventories().isEmpty();
+            problems.addAll(new Linter(catalog).lint(loaded).problems());
+        } else {
+            // The loader has checked the expressions of a runbook. Their values need an inventory.
+            boolean checksValues =
+                    loaded.runbook().play().isEmpty() || !request.inventories().isEmpty();
             var secrets = new SecretResolver(loaded.inventory(), Secrets.NONE);
             var run = new RunIdentity("validate", "", Instant.EPOCH, Path.of(""));
             var found = new ArrayList<Problem>();
@@ -71,7 +72,7 @@ boolean checksValues = loaded.runbook().play().isEmpty() || !request.inventories
                 }
             }
             found.removeIf(problem -> !checksValues && HOST_DEPENDENT_CODES.contains(problem.code()));
-found.forEach(problem ->
+            found.forEach(problem ->
                     problems.add(HOST_DEPENDENT_CODES.contains(problem.code()) ? problem.asWarning() : problem));
         }
         return new RunbookLoader.ValidationResult(Optional.of(loaded), checked.missingInputs(), List.copyOf(problems));

@@ -15,25 +15,22 @@ public final class AnsibleContent extends AbstractStepType<AnsibleContent.Parame
     /** The key under which the loader presents a file that is a playbook. */
     public static final String PLAYBOOK = "import_playbook";
 
-    
-
     public record Parameters() {}
-
-    
 
     private AnsibleContent(MappingEntry call) {
         super(call.name(), Parameters.class, "Runs the tasks of an Ansible playbook or role.");
-        
     }
 
-    static Step createStep(
-            int index, MappingEntry call,  StepSettings settings) {
+    static Step createStep(int index, MappingEntry call, StepSettings settings) {
         return new Step(
                 index,
                 settings.name().orElse(call.name()),
                 Optional.empty(),
                 settings.hosts().orElseGet(HostPattern::all),
-                settings.delegate(), settings.when(), settings.timeout(), settings.runOnce(),
+                settings.delegate(),
+                settings.when(),
+                settings.timeout(),
+                settings.runOnce(),
                 false,
                 settings.tags(),
                 settings.onFailure(),
@@ -48,14 +45,13 @@ public final class AnsibleContent extends AbstractStepType<AnsibleContent.Parame
         return type instanceof AnsibleContent content ? Optional.of(content) : Optional.empty();
     }
 
-
-
     /** Returns whether a step stands for other files, whose tasks, tags and handlers the loader does not know. */
-static boolean includesTasks(Step step) {
-return of(step).filter(content -> content.name().matches(".*(include|import)_(role|tasks|playbook)")).isPresent();
-}
+    static boolean includesTasks(Step step) {
+        return of(step).filter(content -> content.name().matches(".*(include|import)_(role|tasks|playbook)"))
+                .isPresent();
+    }
 
-@Override
+    @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         throw new IllegalStateException(name() + " must be expanded before it is planned");
     }

@@ -40,7 +40,6 @@ public enum Concealment {
                 .anyMatch(name -> parameters.get(name) instanceof YamlValue.Scalar text && text.isTemplate());
     }
 
-
     /** Returns a problem of the task without the source line and the values that must be hidden. */
     public Problem applyTo(Problem problem) {
         if (this == NONE) {

@@ -113,7 +113,6 @@ record InputExpressionResolver(
         return ExpressionScope.ofInputs(values);
     }
 
-
     private Optional<Scalar> reportProblem(Problem problem) {
         problems.accept(problem);
         return Optional.empty();

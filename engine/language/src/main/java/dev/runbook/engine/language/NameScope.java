@@ -1,14 +1,13 @@
 package dev.runbook.engine.language;
 
-import dev.runbook.engine.language.catalog.Catalog;
-import dev.runbook.engine.language.expression.ExpressionType;
-import java.util.Optional;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
+import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.expression.ExpressionTemplateParser;
+import dev.runbook.engine.language.expression.ExpressionType;
 import dev.runbook.engine.language.expression.InventoryIndex;
 import dev.runbook.engine.language.expression.VariableDeclarations;
 import dev.runbook.engine.language.expression.VariableDeclarations.Declaration;
@@ -17,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -34,7 +34,7 @@ final class NameScope {
     /**
      * The IDs and the outputs of the steps that have been parsed so far.
      *
-     * @param suffix the text that makes the step IDs unique among all included files 
+     * @param suffix the text that makes the step IDs unique among all included files
      * @param inFile all step IDs in the file, including the IDs of later steps
      */
     private record StepIds(
@@ -69,7 +69,8 @@ final class NameScope {
                 .flatMap(step -> step instanceof Mapping mapping ? mapping.entries().stream() : Stream.empty())
                 .flatMap(entry -> switch (entry.value()) {
                     case Scalar id when entry.name().equals("id") -> Stream.of(id.text());
-                    case Sequence block when entry.name().matches("block|rescue|always") -> streamStepIds(block.items());
+                    case Sequence block
+                    when entry.name().matches("block|rescue|always") -> streamStepIds(block.items());
                     case YamlValue _ -> Stream.empty();
                 });
     }
@@ -86,35 +87,47 @@ final class NameScope {
         return new NameScope(inventory, extended, ids);
     }
 
-/** Returns the scope of a step with a loop. The interpreter provides the item. */
-NameScope withLoopItem() {
-var unknown = VariableDefinition.ofUnknownValue(new ExpressionType.DynamicType());
-return with("vars.item", new VariableDefinition(unknown.type(), Set.of("vars.item", VariableDefinition.UNKNOWN_REFERENCE), unknown.evaluator()));
-}
+    /** Returns the scope of a step with a loop. The interpreter provides the item. */
+    NameScope withLoopItem() {
+        var unknown = VariableDefinition.ofUnknownValue(new ExpressionType.DynamicType());
+        return with(
+                "vars.item",
+                new VariableDefinition(
+                        unknown.type(),
+                        Set.of("vars.item", VariableDefinition.UNKNOWN_REFERENCE),
+                        unknown.evaluator()));
+    }
 
-/** Registers the ID of a step or an include. Returns empty if there is none, or after reporting an error. */
-Optional<String> readId(Mapping step, Consumer<Problem> problems) {
-return YamlMappingReader.withoutExpressions(step, "a step", problems).readString("id").filter(id -> registerId(id, problems)).map(Scalar::text);
-}
+    /** Registers the ID of a step or an include. Returns empty if there is none, or after reporting an error. */
+    Optional<String> readId(Mapping step, Consumer<Problem> problems) {
+        return YamlMappingReader.withoutExpressions(step, "a step", problems)
+                .readString("id")
+                .filter(id -> registerId(id, problems))
+                .map(Scalar::text);
+    }
 
-/** Declares the outputs of a step with an ID, and returns the ID under which the planner stores them. */
-Optional<String> declareStep(Mapping step, int index, Catalog catalog, Consumer<Problem> problems) {
-var declared = readId(step, problems);
-if (declared.isEmpty()) {
-return declared;
-}
-var id = declared.get();
-var type = step.keys().stream().flatMap(key -> catalog.find(key).stream()).findFirst();
-if (type.isEmpty() || step.keys().stream().anyMatch(TaskSyntax::isLoop)) {
-markStepInvalid(id);
-return Optional.empty();
-}
-for (var output : type.get().outputs()) {
-var definition = VariableDefinition.ofScopeVariable(new ExpressionType.StaticType(output.type(), false), "steps." + id + ids.suffix() + "." + output.name(), "steps." + id + "." + output.name());
-declareOutput(id, output.name(), new Declaration(definition, index + 1));
-}
-return Optional.of(id + ids.suffix());
-}
+    /** Declares the outputs of a step with an ID, and returns the ID under which the planner stores them. */
+    Optional<String> declareStep(Mapping step, int index, Catalog catalog, Consumer<Problem> problems) {
+        var declared = readId(step, problems);
+        if (declared.isEmpty()) {
+            return declared;
+        }
+        var id = declared.get();
+        var type =
+                step.keys().stream().flatMap(key -> catalog.find(key).stream()).findFirst();
+        if (type.isEmpty() || step.keys().stream().anyMatch(TaskSyntax::isLoop)) {
+            markStepInvalid(id);
+            return Optional.empty();
+        }
+        for (var output : type.get().outputs()) {
+            var definition = VariableDefinition.ofScopeVariable(
+                    new ExpressionType.StaticType(output.type(), false),
+                    "steps." + id + ids.suffix() + "." + output.name(),
+                    "steps." + id + "." + output.name());
+            declareOutput(id, output.name(), new Declaration(definition, index + 1));
+        }
+        return Optional.of(id + ids.suffix());
+    }
 
     /** Registers a step ID. Returns false and reports a problem if the ID is invalid or already used. */
     private boolean registerId(Scalar id, Consumer<Problem> problems) {
@@ -123,8 +136,8 @@ return Optional.of(id + ids.suffix());
         }
         var first = ids.used().putIfAbsent(id.text(), id);
         // A file of tasks can be included more than once.
-boolean isDuplicate = first != null && !first.position().equals(id.position());
-if (isDuplicate) {
+        boolean isDuplicate = first != null && !first.position().equals(id.position());
+        if (isDuplicate) {
             problems.accept(Problem.at(
                     id.position(),
                     "duplicate-id",
@@ -134,7 +147,6 @@ if (isDuplicate) {
         }
         return !isDuplicate;
     }
-
 
     void declareOutput(String id, String output, Declaration declaration) {
         ids.outputs().put("steps." + id + "." + output, declaration);
@@ -154,8 +166,6 @@ if (isDuplicate) {
         all.putAll(ids.outputs());
         var later = new HashSet<>(ids.inFile());
         later.removeAll(ids.used().keySet());
-        return new ExpressionTemplateParser(
-                new VariableDeclarations(all, ids.invalid(), later, inventory), problems);
+        return new ExpressionTemplateParser(new VariableDeclarations(all, ids.invalid(), later, inventory), problems);
     }
-
 }

@@ -1,9 +1,9 @@
 package dev.runbook.engine.language;
 
-import java.util.Optional;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A parsed and validated runbook.
@@ -28,7 +28,8 @@ public record Runbook(
         List<LintRuleSuppression> suppressions,
         List<Step> steps,
         List<Path> includedFiles,
-        Optional<RunbookPlay> play, List<Step> finalSteps,
+        Optional<RunbookPlay> play,
+        List<Step> finalSteps,
         boolean usesHostFacts) {
     /** The execution strategy, with the same meaning as in Ansible. */
     public enum ExecutionStrategy {
@@ -49,7 +50,8 @@ public record Runbook(
 
     /** Returns whether the runbook has tasks that the interpreter has yet to turn into steps. */
     public boolean hasAnsibleContent() {
-        return play.isPresent() || steps.stream().anyMatch(step -> AnsibleContent.of(step).isPresent());
+        return play.isPresent()
+                || steps.stream().anyMatch(step -> AnsibleContent.of(step).isPresent());
     }
 
     public Runbook withSteps(List<Step> others, List<Path> files) {
@@ -62,7 +64,9 @@ public record Runbook(
                 inputs,
                 suppressions,
                 others,
-                files, Optional.empty(), finalSteps,
+                files,
+                Optional.empty(),
+                finalSteps,
                 usesHostFacts);
     }
 }

@@ -72,7 +72,7 @@ record RunbookInventoryValidator(Consumer<Problem> problems) {
                             host.name() + " is declared unreachable",
                             "repair the host first. If the host is permanently lost, remove it from the cluster and"
                                     + " from the inventory");
-                } else if ( !isTargetOfAnyStep(host, loaded)) {
+                } else if (!isTargetOfAnyStep(host, loaded)) {
                     report.accept("no step runs on " + host.name(), "check the `hosts` of the steps, and --tags");
                 }
             }

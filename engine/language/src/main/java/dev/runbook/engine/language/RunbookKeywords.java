@@ -20,16 +20,7 @@ public final class RunbookKeywords {
     private static final Set<String> RESERVED =
             Set.of("and", "or", "not", "in", "is", "if", "else", "true", "false", "none", "True", "False", "None");
     private static final List<String> COMMON_KEYS = List.of(
-            "name",
-            "hosts",
-            "when",
-            "timeout",
-            "run_once",
-            "tags",
-            "on_failure",
-            "allow",
-            "vars",
-            "delegate_to");
+            "name", "hosts", "when", "timeout", "run_once", "tags", "on_failure", "allow", "vars", "delegate_to");
     public static final List<String> RUNBOOK_KEYS = List.of(
             "name",
             "description",
@@ -47,15 +38,30 @@ public final class RunbookKeywords {
             "finally",
             "outputs");
     public static final List<String> STEP_KEYS = withCommonKeys("id", "if_present");
-    
-/** The keys of a task with an Ansible module that the loader evaluates. */
-public static final List<String> MODULE_KEYS = withCommonKeys("environment");
 
-public static final List<String> BLOCK_KEYS = withCommonKeys("block", "rescue", "always", "serial", "environment", "notify", "ignore_errors", "no_log");
-    public static final List<String> INCLUDE_KEYS = withCommonKeys("include", "with", "id", "serial", "environment", "notify");
-    
-/** The keywords of Ansible that a typed step accepts in addition to {@link #STEP_KEYS}. The interpreter evaluates them. */
-public static final List<String> TASK_KEYS = List.of("loop", "loop_control", "register", "notify", "listen", "until", "retries", "delay", "changed_when", "failed_when", "ignore_errors", "no_log", "diff");
+    /** The keys of a task with an Ansible module that the loader evaluates. */
+    public static final List<String> MODULE_KEYS = withCommonKeys("environment");
+
+    public static final List<String> BLOCK_KEYS =
+            withCommonKeys("block", "rescue", "always", "serial", "environment", "notify", "ignore_errors", "no_log");
+    public static final List<String> INCLUDE_KEYS =
+            withCommonKeys("include", "with", "id", "serial", "environment", "notify");
+
+    /** The keywords of Ansible that a typed step accepts in addition to {@link #STEP_KEYS}. The interpreter evaluates them. */
+    public static final List<String> TASK_KEYS = List.of(
+            "loop",
+            "loop_control",
+            "register",
+            "notify",
+            "listen",
+            "until",
+            "retries",
+            "delay",
+            "changed_when",
+            "failed_when",
+            "ignore_errors",
+            "no_log",
+            "diff");
     /** The step parameters that are written at the same YAML level as the step type, as in Ansible. */
     public static final List<String> PARAMETER_KEYS = List.of("environment", "retries", "delay", "no_log");
 
@@ -105,7 +111,8 @@ public static final List<String> TASK_KEYS = List.of("loop", "loop_control", "re
 
     /** Returns whether a key has a meaning of its own in a list of steps, and so cannot name a step type. */
     public static boolean isStepKeyword(String key) {
-        return Stream.of(STEP_KEYS, BLOCK_KEYS, INCLUDE_KEYS, PARAMETER_KEYS, TASK_KEYS, List.of("meta", "include_role"))
+        return Stream.of(
+                        STEP_KEYS, BLOCK_KEYS, INCLUDE_KEYS, PARAMETER_KEYS, TASK_KEYS, List.of("meta", "include_role"))
                 .anyMatch(keys -> keys.contains(key));
     }
 }

@@ -64,8 +64,8 @@ public final class RunbookLoader {
                 ? new RunbookLoadResult.LoadFailure(problems, Optional.empty())
                 : new RunbookLoadResult.LoadedRunbook(
                         read.get().runbook(),
-// The interpreter gathers its own facts, which a `setup` task can refresh.
-read.get().runbook().play().isPresent() ? loaded.inventory() : inventory,
+                        // The interpreter gathers its own facts, which a `setup` task can refresh.
+                        read.get().runbook().play().isPresent() ? loaded.inventory() : inventory,
                         loaded.inputs(),
                         loaded.limit(),
                         loaded.tags(),
@@ -175,7 +175,8 @@ read.get().runbook().play().isPresent() ? loaded.inventory() : inventory,
             if (!request.inventories().isEmpty() && isInventoryComplete(inventory, inventoryProblems)) {
                 checks.checkHosts(parsed, inventory, limit, request.tags());
             }
-            if (found.stream().noneMatch(Problem::isError) && parsed.runbook().steps().stream().noneMatch(AnsibleContent::includesTasks)) {
+            if (found.stream().noneMatch(Problem::isError)
+                    && parsed.runbook().steps().stream().noneMatch(AnsibleContent::includesTasks)) {
                 checks.checkTags(parsed.runbook(), request.tags());
             }
         });

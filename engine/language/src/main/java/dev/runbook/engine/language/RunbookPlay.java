@@ -1,34 +1,37 @@
 package dev.runbook.engine.language;
 
-import java.util.List;
+import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.language.bind.InheritedEnvironment;
 import dev.runbook.engine.language.expression.VariableDeclarations;
-import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
+import java.util.List;
+
 /**
  * A runbook as a play for the interpreter. Its includes have been read, and its typed steps have been checked.
  *
  * @param handlers the handlers in the order in which they run
  */
 public record RunbookPlay(List<Node> tasks, List<Node> handlers) {
-public sealed interface Node {}
+    public sealed interface Node {}
 
-/**
- * A typed step, or a task with an Ansible module.
- *
- * @param keys the module and the keywords that the interpreter evaluates
- * @param step the other keys, including the inherited ones. For a module, its type is {@link AnsibleContent}.
- * @param names the inputs, variables and outputs that the task can see
- */
-public record Single(Mapping keys, Step step, VariableDeclarations names, InheritedEnvironment environment) implements Node {
-public boolean isTyped() {
-return AnsibleContent.of(step).isEmpty();
-}
-}
+    /**
+     * A typed step, or a task with an Ansible module.
+     *
+     * @param keys the module and the keywords that the interpreter evaluates
+     * @param step the other keys, including the inherited ones. For a module, its type is {@link AnsibleContent}.
+     * @param names the inputs, variables and outputs that the task can see
+     */
+    public record Single(Mapping keys, Step step, VariableDeclarations names, InheritedEnvironment environment)
+            implements Node {
+        public boolean isTyped() {
+            return AnsibleContent.of(step).isEmpty();
+        }
+    }
 
-/**
- * A block, an include, or a file with {@code serial}.
- *
- * @param keys the keywords that the interpreter evaluates for each task of the block
- */
-public record Block(Mapping keys, StepBlock block, List<Node> tasks, List<Node> rescue, List<Node> always) implements Node {}
+    /**
+     * A block, an include, or a file with {@code serial}.
+     *
+     * @param keys the keywords that the interpreter evaluates for each task of the block
+     */
+    public record Block(Mapping keys, StepBlock block, List<Node> tasks, List<Node> rescue, List<Node> always)
+            implements Node {}
 }

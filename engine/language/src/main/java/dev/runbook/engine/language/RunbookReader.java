@@ -25,7 +25,7 @@ record RunbookReader(
         InvocationEnvironment environment,
         CommandLineValues commandLine,
         Inventory inventory,
-        
+
         Consumer<Problem> problems) {
 
     /**
@@ -72,7 +72,8 @@ record RunbookReader(
                     List.of(),
                     List.of(),
                     List.of(step),
-                    List.of(), Optional.empty(),
+                    List.of(),
+                    Optional.empty(),
                     List.of(),
                     false);
             return new ParsedRunbook(runbook, Map.of(), Optional.empty(), Set.of());
@@ -97,7 +98,7 @@ record RunbookReader(
                         ? StepSettings.DEFAULTS.withHosts(hosts)
                         : StepSettings.DEFAULTS,
                 variables);
-        
+
         var finalExpander = new StepExpander(catalog, binder, files, index, resolvers, problems);
         finalExpander.expandFinally(file, finalExpander.createFileScope(file, declarations));
         finalExpander
@@ -113,7 +114,8 @@ record RunbookReader(
                 inputs.declarations(),
                 keys.readSuppressions(),
                 expander.steps(),
-                files.includedFiles(), expander.finishPlay(),
+                files.includedFiles(),
+                expander.finishPlay(),
                 finalExpander.steps(),
                 index.usesFacts());
         return new ParsedRunbook(runbook, inputValues, hosts, expander.patterns());

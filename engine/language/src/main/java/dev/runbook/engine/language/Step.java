@@ -68,5 +68,4 @@ public record Step(
     public Optional<StepBlock> findEnclosingRollingUpdateBlock() {
         return blocks.stream().filter(block -> block.serial().isPresent()).findFirst();
     }
-
 }

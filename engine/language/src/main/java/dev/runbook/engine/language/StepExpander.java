@@ -1,7 +1,5 @@
 package dev.runbook.engine.language;
 
-import java.util.HashSet;
-import java.util.Collection;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.formats.yaml.YamlValue;
@@ -17,6 +15,8 @@ import dev.runbook.engine.language.expression.VariableDeclarations.Declaration;
 import dev.runbook.engine.language.expression.VariableDefinition;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class StepExpander {
     private final StepParameterBinder binder;
     private final RunbookFiles files;
     private final InventoryIndex variables;
-    
+
     private final Function<NameScope, InputExpressionResolver> resolvers;
     private final Consumer<Problem> problems;
 
@@ -49,15 +49,15 @@ final class StepExpander {
     private int nextIndex;
 
     /** The tasks of the list that is being read. */
-private List<RunbookPlay.Node> nodes = new ArrayList<>();
+    private List<RunbookPlay.Node> nodes = new ArrayList<>();
 
-private final List<RunbookPlay.Node> handlers = new ArrayList<>();
+    private final List<RunbookPlay.Node> handlers = new ArrayList<>();
 
-/** The keys that only the interpreter can evaluate. */
-private final List<Scalar> interpretedKeys = new ArrayList<>();
+    /** The keys that only the interpreter can evaluate. */
+    private final List<Scalar> interpretedKeys = new ArrayList<>();
 
     private boolean hasInvalidStep;
-private int blockCount;
+    private int blockCount;
     private int expansionCount;
 
     /** The current file, visible variables and inherited settings at one point in a runbook. */
@@ -69,17 +69,15 @@ private int blockCount;
             StepParameterBinder binder,
             RunbookFiles files,
             InventoryIndex variables,
-            
             Function<NameScope, InputExpressionResolver> resolvers,
             Consumer<Problem> problems) {
         this.catalog = catalog;
         this.binder = binder;
         this.files = files;
         this.variables = variables;
-        
+
         this.resolvers = resolvers;
         this.problems = problems;
-        
     }
 
     /** Returns the valid runbook steps that have been produced so far by expanding blocks and includes. */
@@ -121,49 +119,55 @@ private int blockCount;
                 : settings;
         var context = new ExpansionContext(file, names, inFile, environment);
         var tasks = readStepList(file.root(), "steps", "runbook", context);
-if (file.root().findMappingEntry("serial").isPresent()) {
-nodes.add(new RunbookPlay.Block(TaskSyntax.filter(file.root(), _ -> false), inFile.blocks().getLast(), tasks, List.of(), List.of()));
-} else {
-nodes.addAll(tasks);
-}
-readHandlers(context);
-return new UntypedValueParser(nextIndex, problems).readOutputs(file.root(), names);
+        if (file.root().findMappingEntry("serial").isPresent()) {
+            nodes.add(new RunbookPlay.Block(
+                    TaskSyntax.filter(file.root(), _ -> false),
+                    inFile.blocks().getLast(),
+                    tasks,
+                    List.of(),
+                    List.of()));
+        } else {
+            nodes.addAll(tasks);
+        }
+        readHandlers(context);
+        return new UntypedValueParser(nextIndex, problems).readOutputs(file.root(), names);
     }
 
-/** Reads the handlers of a file. Like those of a role, they precede the handlers of the including file. */
-private void readHandlers(ExpansionContext file) {
-var root = file.file().root();
-var section = YamlMappingReader.withoutExpressions(root, "a runbook", problems).find("handlers");
-if (section.isEmpty() || (section.get() instanceof Sequence list && list.items().isEmpty())) {
-return;
-}
-int count = steps.size();
-var settings = StepSettings.DEFAULTS.withHosts(Optional.of(HostPattern.all())).withSuppressions(file.settings().suppressions());
-boolean usesAllHosts = patterns.contains(HostPattern.all());
-handlers.addAll(readStepList(root, "handlers", "runbook", new ExpansionContext(file.file(), file.names(), settings, file.environment())));
-// Only the interpreter knows where and on which hosts a handler runs.
-steps.subList(count, steps.size()).clear();
-if (!usesAllHosts) {
-patterns.remove(HostPattern.all());
-}
-}
+    /** Reads the handlers of a file. Like those of a role, they precede the handlers of the including file. */
+    private void readHandlers(ExpansionContext file) {
+        var root = file.file().root();
+        var section = YamlMappingReader.withoutExpressions(root, "a runbook", problems)
+                .find("handlers");
+        if (section.isEmpty()
+                || (section.get() instanceof Sequence list && list.items().isEmpty())) {
+            return;
+        }
+        int count = steps.size();
+        var settings = StepSettings.DEFAULTS
+                .withHosts(Optional.of(HostPattern.all()))
+                .withSuppressions(file.settings().suppressions());
+        boolean usesAllHosts = patterns.contains(HostPattern.all());
+        handlers.addAll(readStepList(
+                root,
+                "handlers",
+                "runbook",
+                new ExpansionContext(file.file(), file.names(), settings, file.environment())));
+        // Only the interpreter knows where and on which hosts a handler runs.
+        steps.subList(count, steps.size()).clear();
+        if (!usesAllHosts) {
+            patterns.remove(HostPattern.all());
+        }
+    }
 
-/** Checks the play and returns it. Returns empty if the interpreter would only pass the steps on. */
-Optional<RunbookPlay> finishPlay() {
-if (interpretedKeys.isEmpty() && handlers.isEmpty()) {
-return Optional.empty();
-}
-var play = new RunbookPlay(List.copyOf(nodes), List.copyOf(handlers));
-new HandlerNameCheck(problems).check(play, hasInvalidStep);
-return Optional.of(play);
-}
-
-
-
-
-
-
-
+    /** Checks the play and returns it. Returns empty if the interpreter would only pass the steps on. */
+    Optional<RunbookPlay> finishPlay() {
+        if (interpretedKeys.isEmpty() && handlers.isEmpty()) {
+            return Optional.empty();
+        }
+        var play = new RunbookPlay(List.copyOf(nodes), List.copyOf(handlers));
+        new HandlerNameCheck(problems).check(play, hasInvalidStep);
+        return Optional.of(play);
+    }
 
     /** Expands the steps in the {@code finally} section, which run on the runbook controller. */
     void expandFinally(RunbookFile file, NameScope names) {
@@ -178,23 +182,29 @@ return Optional.of(play);
                             StepSettings.DEFAULTS.withHosts(Optional.of(FinallyStepValidator.CONTROLLER)),
                             InheritedEnvironment.NONE));
             for (var key : interpretedKeys) {
-if (TaskSyntax.KEYWORDS.contains(key.text()) || TaskSyntax.isLoop(key.text()) || key.text().matches("rescue|always")) {
-problems.accept(Problem.at(key.position(), "not-supported", "\"" + key.text() + "\" cannot be used under \"finally\"", "remove the key, or move the step to the \"always\" section of a block"));
-}
-}
+                if (TaskSyntax.KEYWORDS.contains(key.text())
+                        || TaskSyntax.isLoop(key.text())
+                        || key.text().matches("rescue|always")) {
+                    problems.accept(Problem.at(
+                            key.position(),
+                            "not-supported",
+                            "\"" + key.text() + "\" cannot be used under \"finally\"",
+                            "remove the key, or move the step to the \"always\" section of a block"));
+                }
+            }
         }
     }
 
     private List<RunbookPlay.Node> readStepList(Mapping owner, String key, String noun, ExpansionContext context) {
-var outer = nodes;
-nodes = new ArrayList<>();
-expandStepList(owner, key, noun, context);
-var read = List.copyOf(nodes);
-nodes = outer;
-return read;
-}
+        var outer = nodes;
+        nodes = new ArrayList<>();
+        expandStepList(owner, key, noun, context);
+        var read = List.copyOf(nodes);
+        nodes = outer;
+        return read;
+    }
 
-private void expandStepList(Mapping owner, String key, String noun, ExpansionContext context) {
+    private void expandStepList(Mapping owner, String key, String noun, ExpansionContext context) {
         var keys = YamlMappingReader.withoutExpressions(owner, "a " + noun, problems);
         var value = keys.find(key);
         if (value.orElse(null) instanceof Sequence list && !list.items().isEmpty()) {
@@ -221,124 +231,143 @@ private void expandStepList(Mapping owner, String key, String noun, ExpansionCon
         }
     }
 
-
-
-
-
-
     private void expandStepOrBlock(Mapping mapping, ExpansionContext outer) {
         boolean hasLoop = mapping.keys().stream().anyMatch(TaskSyntax::isLoop);
-var names = new UntypedValueParser(nextIndex, problems).readVariables(mapping, hasLoop ? outer.names().withLoopItem() : outer.names());
+        var names = new UntypedValueParser(nextIndex, problems)
+                .readVariables(mapping, hasLoop ? outer.names().withLoopItem() : outer.names());
         var context = new ExpansionContext(outer.file(), names, outer.settings(), outer.environment());
         if (mapping.findMappingEntry("block").isPresent()) {
             expandBlock(mapping, context);
         } else if (mapping.findMappingEntry("include").isPresent()) {
             expandInclude(mapping, context);
-        
+
         } else {
             addStep(mapping, context);
         }
     }
 
-private void addStep(Mapping mapping, ExpansionContext context) {
-var module = TaskSyntax.findModule(mapping, catalog);
-var interpreted = new HashSet<>(TaskSyntax.listInterpretedKeys(mapping, catalog));
-if (module.isPresent()) {
-interpreted.addAll(TaskSyntax.KEYWORDS);
-RunbookKeywords.STEP_KEYS.forEach(interpreted::remove);
-interpreted.remove("environment");
-interpreted.add(module.get().name());
-}
-if (!interpreted.isEmpty()) {
-takeInterpretedKeys(mapping, interpreted);
-TaskSyntax.rejectRemovedSyntax(mapping, problems);
-interpreted.addAll(listKeysWithTaskValues(mapping));
-}
-var own = TaskSyntax.filter(mapping, key -> !interpreted.contains(key));
-var index = nextIndex++;
-var id = context.names().declareStep(mapping, index, catalog, problems);
-var resolver = resolvers.apply(context.names());
-var reader = new StepParser(catalog, binder, resolver, problems);
-var keys = new YamlMappingReader(own, "a step", Optional.of(resolver), problems);
-var settings = reader.readSettings(keys, context.settings(), index);
-settings.hosts().ifPresent(patterns::add);
-checkInterpretedExpressions(mapping, resolver, index);
+    private void addStep(Mapping mapping, ExpansionContext context) {
+        var module = TaskSyntax.findModule(mapping, catalog);
+        var interpreted = new HashSet<>(TaskSyntax.listInterpretedKeys(mapping, catalog));
+        if (module.isPresent()) {
+            interpreted.addAll(TaskSyntax.KEYWORDS);
+            RunbookKeywords.STEP_KEYS.forEach(interpreted::remove);
+            interpreted.remove("environment");
+            interpreted.add(module.get().name());
+        }
+        if (!interpreted.isEmpty()) {
+            takeInterpretedKeys(mapping, interpreted);
+            TaskSyntax.rejectRemovedSyntax(mapping, problems);
+            interpreted.addAll(listKeysWithTaskValues(mapping));
+        }
+        var own = TaskSyntax.filter(mapping, key -> !interpreted.contains(key));
+        var index = nextIndex++;
+        var id = context.names().declareStep(mapping, index, catalog, problems);
+        var resolver = resolvers.apply(context.names());
+        var reader = new StepParser(catalog, binder, resolver, problems);
+        var keys = new YamlMappingReader(own, "a step", Optional.of(resolver), problems);
+        var settings = reader.readSettings(keys, context.settings(), index);
+        settings.hosts().ifPresent(patterns::add);
+        checkInterpretedExpressions(mapping, resolver, index);
 
-var environment = context.environment();
-Optional<Step> step;
-if (module.isPresent()) {
-keys.rejectUnknownKeys(RunbookKeywords.MODULE_KEYS, AnsibleEquivalents::findTaskHint);
-reader.requireHosts(mapping, settings);
-if (settings.onFailure() == Step.FailurePolicy.CONTINUE) {
-problems.accept(Problem.at(module.get().key().position(), "not-supported", "on_failure: continue cannot be used with an Ansible module", "use `ignore_errors: true`"));
-}
-environment = readEnvironment(mapping, environment, context.names());
-step = Optional.of(AnsibleContent.createStep(index, module.get(), settings));
-// The variables of a task can have a meaning for its module.
-interpreted.add("vars");
-} else {
-step = reader.read(keys, settings, environment, id, index);
-}
-if (step.isEmpty()) {
-hasInvalidStep = true;
-return;
-}
-new RollingUpdateValidator(problems).checkStepType(step.get());
-steps.add(step.get());
-interpreted.add(step.get().call().type().name());
-nodes.add(new RunbookPlay.Single(TaskSyntax.filter(mapping, interpreted::contains), step.get(), resolver.templates().declarations(), environment));
-}
+        var environment = context.environment();
+        Optional<Step> step;
+        if (module.isPresent()) {
+            keys.rejectUnknownKeys(RunbookKeywords.MODULE_KEYS, AnsibleEquivalents::findTaskHint);
+            reader.requireHosts(mapping, settings);
+            if (settings.onFailure() == Step.FailurePolicy.CONTINUE) {
+                problems.accept(Problem.at(
+                        module.get().key().position(),
+                        "not-supported",
+                        "on_failure: continue cannot be used with an Ansible module",
+                        "use `ignore_errors: true`"));
+            }
+            environment = readEnvironment(mapping, environment, context.names());
+            step = Optional.of(AnsibleContent.createStep(index, module.get(), settings));
+            // The variables of a task can have a meaning for its module.
+            interpreted.add("vars");
+        } else {
+            step = reader.read(keys, settings, environment, id, index);
+        }
+        if (step.isEmpty()) {
+            hasInvalidStep = true;
+            return;
+        }
+        new RollingUpdateValidator(problems).checkStepType(step.get());
+        steps.add(step.get());
+        interpreted.add(step.get().call().type().name());
+        nodes.add(new RunbookPlay.Single(
+                TaskSyntax.filter(mapping, interpreted::contains),
+                step.get(),
+                resolver.templates().declarations(),
+                environment));
+    }
 
-/** Returns the keys that the loader leaves to the interpreter if they may use an item or a result, or lack a unit. */
-private static List<String> listKeysWithTaskValues(Mapping task) {
-var keys = new ArrayList<String>();
-for (var entry : task.entries()) {
-if (entry.name().matches("name|delegate_to") && UntypedValueParser.streamVariableNames(entry.value(), false).anyMatch(name -> !name.equals("inputs"))) {
-keys.add(entry.name());
-} else if (entry.name().equals("timeout") && entry.value() instanceof Scalar seconds && seconds.kind() == YamlValue.ScalarKind.INT) {
-keys.add(entry.name());
-}
-}
-return keys;
-}
+    /** Returns the keys that the loader leaves to the interpreter if they may use an item or a result, or lack a unit. */
+    private static List<String> listKeysWithTaskValues(Mapping task) {
+        var keys = new ArrayList<String>();
+        for (var entry : task.entries()) {
+            if (entry.name().matches("name|delegate_to")
+                    && UntypedValueParser.streamVariableNames(entry.value(), false)
+                            .anyMatch(name -> !name.equals("inputs"))) {
+                keys.add(entry.name());
+            } else if (entry.name().equals("timeout")
+                    && entry.value() instanceof Scalar seconds
+                    && seconds.kind() == YamlValue.ScalarKind.INT) {
+                keys.add(entry.name());
+            }
+        }
+        return keys;
+    }
 
-/** Checks the syntax and the names of expressions that the interpreter may not evaluate until late in the run. */
-private void checkInterpretedExpressions(Mapping step, InputExpressionResolver resolver, int index) {
-for (var entry : step.entries()) {
-switch (entry.name()) {
-case "until", "failed_when", "changed_when" -> entry.value().streamScalars().filter(condition -> !condition.isNull()).forEach(condition -> resolver.templates().parseCondition(condition, index));
-case "loop" -> {
-if (entry.value() instanceof Sequence || (entry.value() instanceof Scalar text && text.isTemplate())) {
-new UntypedValueParser(index, problems).read(entry.value(), resolver.templates());
-} else {
-problems.accept(Problem.at(entry.value().position(), "wrong-type", "\"loop\" must be a list, not " + entry.value().describe(), "use a list such as [a, b], or an expression such as \"{{ groups.all }}\""));
-}
-}
-default -> {}
-}
-}
-}
+    /** Checks the syntax and the names of expressions that the interpreter may not evaluate until late in the run. */
+    private void checkInterpretedExpressions(Mapping step, InputExpressionResolver resolver, int index) {
+        for (var entry : step.entries()) {
+            switch (entry.name()) {
+                case "until", "failed_when", "changed_when" ->
+                    entry.value()
+                            .streamScalars()
+                            .filter(condition -> !condition.isNull())
+                            .forEach(condition -> resolver.templates().parseCondition(condition, index));
+                case "loop" -> {
+                    if (entry.value() instanceof Sequence
+                            || (entry.value() instanceof Scalar text && text.isTemplate())) {
+                        new UntypedValueParser(index, problems).read(entry.value(), resolver.templates());
+                    } else {
+                        problems.accept(Problem.at(
+                                entry.value().position(),
+                                "wrong-type",
+                                "\"loop\" must be a list, not " + entry.value().describe(),
+                                "use a list such as [a, b], or an expression such as \"{{ groups.all }}\""));
+                    }
+                }
+                default -> {}
+            }
+        }
+    }
 
-/** Returns the given keys of a step or a block, and records that the runbook needs the interpreter for them. */
-private Mapping takeInterpretedKeys(Mapping owner, Collection<String> names) {
-var keys = TaskSyntax.filter(owner, names::contains);
-keys.entries().forEach(entry -> interpretedKeys.add(entry.key()));
-return keys;
-}
-
-
-
-
-
+    /** Returns the given keys of a step or a block, and records that the runbook needs the interpreter for them. */
+    private Mapping takeInterpretedKeys(Mapping owner, Collection<String> names) {
+        var keys = TaskSyntax.filter(owner, names::contains);
+        keys.entries().forEach(entry -> interpretedKeys.add(entry.key()));
+        return keys;
+    }
 
     private void expandBlock(Mapping mapping, ExpansionContext context) {
         var settings = readBlockOrIncludeSettings(mapping, "a block", RunbookKeywords.BLOCK_KEYS, context);
         var inBlock = applyBlockSettings(mapping, settings, context.names());
-        var inside = new ExpansionContext(context.file(), context.names(), inBlock, readEnvironment(mapping, context.environment(), context.names()));
-var sections = takeInterpretedKeys(mapping, List.of("rescue", "always")).keys();
-nodes.add(new RunbookPlay.Block(takeInterpretedKeys(mapping, RunbookKeywords.TASK_KEYS), inBlock.blocks().getLast(), readStepList(mapping, "block", "block", inside),
-sections.contains("rescue") ? readStepList(mapping, "rescue", "rescue section", inside) : List.of(),
-sections.contains("always") ? readStepList(mapping, "always", "always section", inside) : List.of()));
+        var inside = new ExpansionContext(
+                context.file(),
+                context.names(),
+                inBlock,
+                readEnvironment(mapping, context.environment(), context.names()));
+        var sections = takeInterpretedKeys(mapping, List.of("rescue", "always")).keys();
+        nodes.add(new RunbookPlay.Block(
+                takeInterpretedKeys(mapping, RunbookKeywords.TASK_KEYS),
+                inBlock.blocks().getLast(),
+                readStepList(mapping, "block", "block", inside),
+                sections.contains("rescue") ? readStepList(mapping, "rescue", "rescue section", inside) : List.of(),
+                sections.contains("always") ? readStepList(mapping, "always", "always section", inside) : List.of()));
     }
 
     private void expandInclude(Mapping mapping, ExpansionContext context) {
@@ -420,10 +449,15 @@ sections.contains("always") ? readStepList(mapping, "always", "always section", 
         }
         var inBlock = applyBlockSettings(include, settings, context.names());
         var outer = nodes;
-nodes = new ArrayList<>();
-var outputs = expandFile(file, names, inBlock, readEnvironment(file.root(), context.environment(), names));
-        outer.add(new RunbookPlay.Block(takeInterpretedKeys(include, RunbookKeywords.TASK_KEYS), inBlock.blocks().getLast(), List.copyOf(nodes), List.of(), List.of()));
-nodes = outer;
+        nodes = new ArrayList<>();
+        var outputs = expandFile(file, names, inBlock, readEnvironment(file.root(), context.environment(), names));
+        outer.add(new RunbookPlay.Block(
+                takeInterpretedKeys(include, RunbookKeywords.TASK_KEYS),
+                inBlock.blocks().getLast(),
+                List.copyOf(nodes),
+                List.of(),
+                List.of()));
+        nodes = outer;
         return outputs;
     }
 

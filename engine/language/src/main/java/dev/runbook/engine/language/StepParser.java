@@ -42,10 +42,9 @@ record StepParser(
         var hasHosts = keys.has("hosts");
         var tags = new LinkedHashSet<>(inherited.tags());
         keys.find("tags").map(this::readTags).ifPresent(tags::addAll);
-        
+
         return new StepSettings(
                         name.or(inherited::name),
-                        
                         hasHosts ? new HostsFieldParser(resolver, problems).read(keys) : inherited.hosts(),
                         hasHosts || inherited.declaresHosts(),
                         keys.has("delegate_to")
@@ -63,7 +62,6 @@ record StepParser(
                         inherited.blocks())
                 .withSuppressions(keys.readSuppressions());
     }
-
 
     /** Parses a step. If the step is invalid, reports all of its problems and returns empty. */
     Optional<Step> read(
@@ -92,7 +90,7 @@ record StepParser(
         }
         return Optional.of(new Step(
                 index,
-                settings.name().orElse(call.get().type().name()) ,
+                settings.name().orElse(call.get().type().name()),
                 id,
                 settings.hosts().get(),
                 settings.delegate(),
@@ -109,12 +107,16 @@ record StepParser(
     }
 
     void requireHosts(Mapping step, StepSettings settings) {
-if (!settings.declaresHosts()) {
-problems.accept(Problem.at(step.position(), "no-hosts", "neither the step nor the runbook specifies hosts", "add a \"hosts\" key to the runbook"));
-}
-}
+        if (!settings.declaresHosts()) {
+            problems.accept(Problem.at(
+                    step.position(),
+                    "no-hosts",
+                    "neither the step nor the runbook specifies hosts",
+                    "add a \"hosts\" key to the runbook"));
+        }
+    }
 
-private Optional<StepInvocation<?>> readStepInvocation(Mapping mapping, int index) {
+    private Optional<StepInvocation<?>> readStepInvocation(Mapping mapping, int index) {
         List<MappingEntry> types = new ArrayList<>();
         var sawUnknown = false;
         for (var entry : mapping.entries()) {
@@ -169,7 +171,7 @@ private Optional<StepInvocation<?>> readStepInvocation(Mapping mapping, int inde
         List<String> known = new ArrayList<>(catalog.names());
         known.addAll(RunbookKeywords.STEP_KEYS);
         known.addAll(RunbookKeywords.PARAMETER_KEYS);
-known.addAll(RunbookKeywords.TASK_KEYS);
+        known.addAll(RunbookKeywords.TASK_KEYS);
         known.addAll(List.of("block", "include", "meta"));
         var nearest = SpellingSuggester.findMostSimilarName(entry.name(), known);
         var keywordHint = AnsibleEquivalents.findTaskHint(entry.name());
@@ -181,7 +183,8 @@ known.addAll(RunbookKeywords.TASK_KEYS);
         boolean isKeyword = keywordHint.isPresent()
                 || (moduleHint.isEmpty()
                         && nearest.filter(name -> RunbookKeywords.STEP_KEYS.contains(name)
-                                        || RunbookKeywords.PARAMETER_KEYS.contains(name) || RunbookKeywords.TASK_KEYS.contains(name))
+                                        || RunbookKeywords.PARAMETER_KEYS.contains(name)
+                                        || RunbookKeywords.TASK_KEYS.contains(name))
                                 .isPresent());
         var at = entry.key().position();
         problems.accept(

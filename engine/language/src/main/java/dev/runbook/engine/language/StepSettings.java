@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 record StepSettings(
         Optional<String> name,
-        
+
         Optional<HostPattern> hosts,
         boolean declaresHosts,
         Optional<HostPattern> delegate,
@@ -31,7 +31,6 @@ record StepSettings(
         List<StepBlock> blocks) {
     static final StepSettings DEFAULTS = new StepSettings(
             Optional.empty(),
-            
             Optional.empty(),
             false,
             Optional.empty(),
@@ -40,57 +39,23 @@ record StepSettings(
             false,
             Set.of(),
             FailurePolicy.ROLLBACK,
-            List.of(), List.of());
+            List.of(),
+            List.of());
 
     StepSettings withHosts(Optional<HostPattern> pattern) {
         return new StepSettings(
-                name,
-                
-                pattern,
-                true,
-                delegate,
-                when,
-                timeout,
-                runOnce,
-                tags,
-                onFailure,
-                suppressions,
-                blocks);
+                name, pattern, true, delegate, when, timeout, runOnce, tags, onFailure, suppressions, blocks);
     }
 
     StepSettings withSuppressions(List<LintRuleSuppression> added) {
         var all = Stream.concat(added.stream(), suppressions.stream()).toList();
         return new StepSettings(
-                name,
-                
-                hosts,
-                declaresHosts,
-                delegate,
-                when,
-                timeout,
-                runOnce,
-                tags,
-                onFailure,
-                all,
-                blocks);
+                name, hosts, declaresHosts, delegate, when, timeout, runOnce, tags, onFailure, all, blocks);
     }
 
     StepSettings inBlock(StepBlock block) {
         var all = Stream.concat(blocks.stream(), Stream.of(block)).toList();
         return new StepSettings(
-                name,
-                
-                hosts,
-                declaresHosts,
-                delegate,
-                when,
-                timeout,
-                runOnce,
-                tags,
-                onFailure,
-                suppressions,
-                all);
+                name, hosts, declaresHosts, delegate, when, timeout, runOnce, tags, onFailure, suppressions, all);
     }
-
-
 }

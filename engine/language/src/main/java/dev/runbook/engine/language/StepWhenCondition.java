@@ -11,8 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The condition under which a step runs on a host. */
-public sealed interface StepWhenCondition
-         {
+public sealed interface StepWhenCondition {
     ParameterBindingResult<Boolean> evaluate(ExpressionScope scope);
 
     /** Returns the qualified names of the variables that the step's {@code when} condition refers to. */
@@ -21,10 +20,13 @@ public sealed interface StepWhenCondition
     /** Returns the source text of the condition, for display in the plan. */
     String text();
 
-/** Returns the conditions that must all hold, outermost first. */
-default List<StepWhenCondition> listParts() {
-return this instanceof NestedCondition(var outer, var inner) ? Stream.concat(outer.listParts().stream(), inner.listParts().stream()).toList() : List.of(this);
-}
+    /** Returns the conditions that must all hold, outermost first. */
+    default List<StepWhenCondition> listParts() {
+        return this instanceof NestedCondition(var outer, var inner)
+                ? Stream.concat(outer.listParts().stream(), inner.listParts().stream())
+                        .toList()
+                : List.of(this);
+    }
 
     /** Returns the logical AND of two optional conditions, or empty if both are absent. */
     static Optional<StepWhenCondition> combineWithAnd(
@@ -74,8 +76,8 @@ return this instanceof NestedCondition(var outer, var inner) ? Stream.concat(out
 
     /** The condition of an Ansible task, which has already been evaluated. */
     record TaskCondition(Map<String, HostTask> hosts) implements StepWhenCondition {
-/** A condition on planned outputs, with the values that its variables had when the interpreter reached it. */
-public record PlannedCondition(StepWhenCondition condition, Map<String, Object> taskVariables) {}
+        /** A condition on planned outputs, with the values that its variables had when the interpreter reached it. */
+        public record PlannedCondition(StepWhenCondition condition, Map<String, Object> taskVariables) {}
 
         /**
          * The task on one host that does not skip it.
@@ -83,9 +85,14 @@ public record PlannedCondition(StepWhenCondition condition, Map<String, Object> 
          * @param triggers the steps of which one must change its host, or empty if the step always runs
          * @param uncertainty in a forecast, a note that says what only the run can decide about the step
          * @param needsOutput whether the interpreter may read the result of the command that a typed step plans
- * @param plannedConditions the conditions that the planner evaluates
- */
-        public record HostTask(List<Cause> triggers, Optional<String> uncertainty, Concealment concealment, boolean needsOutput, List<PlannedCondition> plannedConditions) {
+         * @param plannedConditions the conditions that the planner evaluates
+         */
+        public record HostTask(
+                List<Cause> triggers,
+                Optional<String> uncertainty,
+                Concealment concealment,
+                boolean needsOutput,
+                List<PlannedCondition> plannedConditions) {
             /**
              * An earlier step of the same stage.
              *
@@ -99,16 +106,16 @@ public record PlannedCondition(StepWhenCondition condition, Map<String, Object> 
         @Override
         public ParameterBindingResult<Boolean> evaluate(ExpressionScope scope) {
             var task = hosts.get(scope.host().name());
-if (task == null) {
-return new ParameterBindingResult.BoundValue<>(false);
-}
-for (var planned : task.plannedConditions()) {
-var result = planned.condition().evaluate(scope.withTaskVariables(planned.taskVariables()));
-if (!result.equals(new ParameterBindingResult.BoundValue<>(true))) {
-return result;
-}
-}
-return new ParameterBindingResult.BoundValue<>(true);
+            if (task == null) {
+                return new ParameterBindingResult.BoundValue<>(false);
+            }
+            for (var planned : task.plannedConditions()) {
+                var result = planned.condition().evaluate(scope.withTaskVariables(planned.taskVariables()));
+                if (!result.equals(new ParameterBindingResult.BoundValue<>(true))) {
+                    return result;
+                }
+            }
+            return new ParameterBindingResult.BoundValue<>(true);
         }
 
         @Override

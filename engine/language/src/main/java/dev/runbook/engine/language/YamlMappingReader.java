@@ -56,7 +56,6 @@ record YamlMappingReader(
                 .isPresent();
     }
 
-
     /** Returns whether the value of a YAML key is an expression that cannot be evaluated yet. */
     boolean dependsOnUnknownValue(String key) {
         return acceptsExpressions(key)

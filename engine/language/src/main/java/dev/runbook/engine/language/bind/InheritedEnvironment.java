@@ -1,15 +1,15 @@
 package dev.runbook.engine.language.bind;
 
-import java.util.HashMap;
-import java.util.Optional;
-import java.util.function.Consumer;
+import dev.runbook.api.action.CommandOptions;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
-import dev.runbook.api.model.Problem;
-import dev.runbook.api.action.CommandOptions;
-import dev.runbook.api.model.SecretText;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -53,18 +53,22 @@ public final class InheritedEnvironment {
         return new ParameterValue.MergedMapParameter(mappings);
     }
 
-/** Creates an environment from evaluated variables. */
-public static InheritedEnvironment of(Map<String, SecretText> variables) {
-return variables.isEmpty() ? NONE : NONE.with(new ParameterValue.ConstantParameter(variables));
-}
+    /** Creates an environment from evaluated variables. */
+    public static InheritedEnvironment of(Map<String, SecretText> variables) {
+        return variables.isEmpty() ? NONE : NONE.with(new ParameterValue.ConstantParameter(variables));
+    }
 
-/** Evaluates the variables for a task with an Ansible module. Returns none after reporting an error. */
-public Map<String, SecretText> evaluate(ExpressionScope scope, InvocationEnvironment invocation, PrivateValues privateValues, Consumer<Problem> problems) {
-var variables = new HashMap<String, SecretText>();
-var bound = new ParameterEvaluator(scope, invocation, Optional.of(privateValues), problems).bind(toParameter());
-if (bound.orElse(null) instanceof Map<?, ?> values) {
-values.forEach((name, text) -> variables.put((String) name, (SecretText) text));
-}
-return variables;
-}
+    /** Evaluates the variables for a task with an Ansible module. Returns none after reporting an error. */
+    public Map<String, SecretText> evaluate(
+            ExpressionScope scope,
+            InvocationEnvironment invocation,
+            PrivateValues privateValues,
+            Consumer<Problem> problems) {
+        var variables = new HashMap<String, SecretText>();
+        var bound = new ParameterEvaluator(scope, invocation, Optional.of(privateValues), problems).bind(toParameter());
+        if (bound.orElse(null) instanceof Map<?, ?> values) {
+            values.forEach((name, text) -> variables.put((String) name, (SecretText) text));
+        }
+        return variables;
+    }
 }

@@ -1,15 +1,15 @@
 package dev.runbook.engine.language.bind;
 
-import dev.runbook.engine.language.expression.ExpressionErrors;
-import dev.runbook.api.model.MessageText;
 import dev.runbook.api.model.EvaluatedCondition;
-import dev.runbook.engine.language.expression.ParameterBindingResult;
+import dev.runbook.api.model.MessageText;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RenderedTemplate;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.language.expression.EvaluationResult;
+import dev.runbook.engine.language.expression.ExpressionErrors;
 import dev.runbook.engine.language.expression.ExpressionScope;
+import dev.runbook.engine.language.expression.ParameterBindingResult;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,59 +20,81 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Evaluates step parameters for one host. */
-record ParameterEvaluator(ExpressionScope scope, InvocationEnvironment environment, Optional<PrivateValues> privateValues, Consumer<Problem> problems) {
-ParameterEvaluator(ExpressionScope scope, InvocationEnvironment environment, Consumer<Problem> problems) {
-this(scope, environment, Optional.empty(), problems);
-}
-
+record ParameterEvaluator(
+        ExpressionScope scope,
+        InvocationEnvironment environment,
+        Optional<PrivateValues> privateValues,
+        Consumer<Problem> problems) {
+    ParameterEvaluator(ExpressionScope scope, InvocationEnvironment environment, Consumer<Problem> problems) {
+        this(scope, environment, Optional.empty(), problems);
+    }
 
     /** Evaluates a step parameter. Returns empty after reporting an error. */
     Optional<Object> bind(ParameterValue slot) {
-int before = countPrivateReads();
-var value = evaluate(slot);
-if (value.isEmpty() || countPrivateReads() == before) {
-return value;
+        int before = countPrivateReads();
+        Optional<Object> value;
+try {
+value = evaluate(slot);
+} finally {
+// A forecast has no value and ends the evaluation with an exception, but it must refuse the step too.
+if (countPrivateReads() > before && slot instanceof ParameterValue.ExpressionParameter(var template, var shape) && !canHidePrivateValue(shape)) {
+problems.accept(ExpressionErrors.createSecretMisuseProblem(template.position()));
 }
-return switch (slot) {
-case ParameterValue.ExpressionParameter expression -> protect(value.get(), expression.template().position());
-case ParameterValue.TemplateFileParameter file -> protect(value.get(), file.files().position());
+}
+        if (value.isEmpty() || countPrivateReads() == before) {
+            return value;
+        }
+        return switch (slot) {
+case ParameterValue.ExpressionParameter expression -> value.filter(_ -> canHidePrivateValue(expression.shape())).map(this::protect);
+case ParameterValue.TemplateFileParameter _ -> value.map(this::protect);
 case ParameterValue _ -> value;
 };
-}
+    }
 
-private int countPrivateReads() {
-return privateValues.isPresent() ? privateValues.get().countPrivateReads() : 0;
-}
+    private int countPrivateReads() {
+        return privateValues.isPresent() ? privateValues.get().countPrivateReads() : 0;
+    }
 
-/** Turns a private value into a secret. Returns empty after reporting that the parameter cannot hold a secret. */
-private Optional<Object> protect(Object value, SourcePosition position) {
-var secrets = privateValues.orElseThrow();
-return switch (value) {
-case SecretText text -> Optional.of(secrets.protect(text));
-case RenderedTemplate(var name, var text) -> Optional.of(new RenderedTemplate(name, secrets.protect(text)));
-case MessageText _ -> Optional.of(new MessageText(PrivateValues.HIDDEN_MESSAGE));
-case EvaluatedCondition _, Boolean _ -> Optional.of(value);
-case Optional<?> optional -> optional.isEmpty() ? Optional.of(value) : protect(optional.get(), position).map(Optional::of);
-default -> reportProblem(ExpressionErrors.createSecretMisuseProblem(position));
+    private static boolean canHidePrivateValue(ParameterSchema shape) {
+return switch (shape) {
+case ParameterSchema.OptionalSchema(var inner) -> canHidePrivateValue(inner);
+case ParameterSchema.SecretTextSchema _, ParameterSchema.MessageSchema _, ParameterSchema.ConditionSchema _, ParameterSchema.BooleanSchema _ -> true;
+case ParameterSchema _ -> false;
 };
 }
 
-private Optional<Object> evaluate(ParameterValue slot) {
+private Object protect(Object value) {
+var secrets = privateValues.orElseThrow();
+return switch (value) {
+case SecretText text -> secrets.protect(text);
+case RenderedTemplate(var name, var text) -> new RenderedTemplate(name, secrets.protect(text));
+case MessageText _ -> new MessageText(PrivateValues.HIDDEN_MESSAGE);
+case Optional<?> optional -> optional.map(this::protect);
+default -> value;
+};
+}
+
+    private Optional<Object> evaluate(ParameterValue slot) {
         return switch (slot) {
             case ParameterValue.ConstantParameter(var value) -> Optional.of(value);
             case ParameterValue.ExpressionParameter(var condition, ParameterSchema.ConditionSchema _) ->
                 switch (condition.evaluateCondition(scope)) {
-case ParameterBindingResult.BoundValue<Boolean>(var holds) -> Optional.of(new EvaluatedCondition(condition.scalar().text().strip(), holds));
-case ParameterBindingResult.BindFailure<Boolean>(var causes) -> reportProblem(causes.getFirst());
-};
+                    case ParameterBindingResult.BoundValue<Boolean>(var holds) ->
+                        Optional.of(
+                                new EvaluatedCondition(condition.scalar().text().strip(), holds));
+                    case ParameterBindingResult.BindFailure<Boolean>(var causes) -> reportProblem(causes.getFirst());
+                };
             case ParameterValue.ExpressionParameter(var template, ParameterSchema.MessageSchema _) ->
                 getValueOrReportError(template.render(scope)).map(text -> new MessageText(text.toString()));
             case ParameterValue.ExpressionParameter computed -> evaluateExpression(computed);
             case ParameterValue.TemplateFileParameter file ->
                 bind(file.path()).flatMap(path -> render(file, (Path) path));
             case ParameterValue.HostParameters(var records) ->
-                records.get(scope.host().name()) instanceof ParameterValue.UnfinishedParameters(var parameters, var variables)
-? new ParameterEvaluator(scope.withTaskVariables(variables), environment, problems).bind(parameters) : Optional.ofNullable(records.get(scope.host().name()));
+                records.get(scope.host().name())
+                                instanceof ParameterValue.UnfinishedParameters(var parameters, var variables)
+                        ? new ParameterEvaluator(scope.withTaskVariables(variables), environment, problems)
+                                .bind(parameters)
+                        : Optional.ofNullable(records.get(scope.host().name()));
             case ParameterValue.OptionalParameter(var inner) -> bind(inner).map(Optional::of);
             case ParameterValue.ListParameter(var items) ->
                 evaluateAllParameters(items).map(List::copyOf);
@@ -129,8 +151,7 @@ case ParameterBindingResult.BindFailure<Boolean>(var causes) -> reportProblem(ca
      * between hosts. An invalid runbook input is therefore reported only once.
      */
     private ValueConverter createConverter(ParameterValue slot, SourcePosition position) {
-        var isSameOnAllHosts =
-                slot.references().stream().allMatch(name -> name.startsWith("inputs.") );
+        var isSameOnAllHosts = slot.references().stream().allMatch(name -> name.startsWith("inputs."));
         var prefix = isSameOnAllHosts ? "" : "on host " + scope.host().name() + ": ";
         return new ValueConverter(
                 environment, position, problem -> reportProblem(problem.withSummary(prefix + problem.summary())));

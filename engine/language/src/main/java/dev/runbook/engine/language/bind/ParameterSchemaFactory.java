@@ -1,8 +1,8 @@
 package dev.runbook.engine.language.bind;
 
-import dev.runbook.api.model.RenderedTemplate;
 import dev.runbook.api.model.EvaluatedCondition;
 import dev.runbook.api.model.MessageText;
+import dev.runbook.api.model.RenderedTemplate;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.SourcePath;

@@ -37,13 +37,13 @@ sealed interface ParameterValue {
     record HostParameters(Map<String, ? extends Record> records) implements ParameterValue {}
 
     /**
- * The parameters of a task on one host, some of which wait for planned outputs.
- *
- * @param taskVariables the values that the variables in those parameters had when the interpreter reached the task
- */
-record UnfinishedParameters(ParameterValue parameters, Map<String, Object> taskVariables) {}
+     * The parameters of a task on one host, some of which wait for planned outputs.
+     *
+     * @param taskVariables the values that the variables in those parameters had when the interpreter reached the task
+     */
+    record UnfinishedParameters(ParameterValue parameters, Map<String, Object> taskVariables) {}
 
-/** An optional value that is computed from an expression. */
+    /** An optional value that is computed from an expression. */
     record OptionalParameter(ParameterValue value) implements ParameterValue {}
 
     /** A record parameter in which at least one field contains an expression. */

@@ -88,8 +88,9 @@ record StaticParameterConverter(Map<String, Object> inputs) {
                 map.forEach((name, item) -> fields.put(String.valueOf(name), convertConstant(item)));
                 yield new RawStepParameter.MappingValue(fields);
             }
-            case ParameterValue.UnfinishedParameters unfinished -> new StaticParameterConverter(Map.of()).convert(unfinished.parameters());
-case JinjaValue.Secret secret -> convertConstant(secret.text());
+            case ParameterValue.UnfinishedParameters unfinished ->
+                new StaticParameterConverter(Map.of()).convert(unfinished.parameters());
+            case JinjaValue.Secret secret -> convertConstant(secret.text());
             case SecretText _, MessageText _ -> new RawStepParameter.ConstantValue(value.toString());
             case Record instance -> {
                 Map<String, RawStepParameter> fields = new LinkedHashMap<>();

@@ -1,6 +1,5 @@
 package dev.runbook.engine.language.bind;
 
-import java.util.function.Consumer;
 import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A step type and its parameters, which have been validated as far as possible without a host. */
@@ -153,37 +153,45 @@ public final class StepInvocation<P extends Record> {
     }
 
     /**
- * Evaluates the parameters for the interpreter, and leaves those that use planned outputs to the planner. Returns a
- * value for {@link #withHostParameters}, or empty after reporting an error.
- *
- * @param capture returns the current values of the task variables among the given references
- */
-public Optional<Record> bindTask(ExpressionScope scope, PrivateValues privateValues, Function<Set<String>, Map<String, Object>> capture, Consumer<Problem> problems) {
-var evaluator = new ParameterEvaluator(scope, environment, Optional.of(privateValues), problems);
-if (!(parameters instanceof ParameterValue.RecordParameter all) || !ExpressionScope.containsOutput(references())) {
-return evaluator.bind(parameters).map(Record.class::cast);
-}
-var components = new ArrayList<ParameterValue>();
-for (var component : all.components()) {
-if (ExpressionScope.containsOutput(component.references())) {
-components.add(component);
-} else {
-evaluator.bind(component).map(ParameterValue.ConstantParameter::new).ifPresent(components::add);
-}
-}
-if (components.size() < all.components().size()) {
-return Optional.empty();
-}
-var rest = new ParameterValue.RecordParameter(all.shape(), components, all.position());
-return Optional.of(new ParameterValue.UnfinishedParameters(rest, capture.apply(rest.references())));
-}
+     * Evaluates the parameters for the interpreter, and leaves those that use planned outputs to the planner. Returns a
+     * value for {@link #withHostParameters}, or empty after reporting an error.
+     *
+     * @param capture returns the current values of the task variables among the given references
+     */
+    public Optional<Record> bindTask(
+            ExpressionScope scope,
+            PrivateValues privateValues,
+            Function<Set<String>, Map<String, Object>> capture,
+            Consumer<Problem> problems) {
+        var evaluator = new ParameterEvaluator(scope, environment, Optional.of(privateValues), problems);
+        if (!(parameters instanceof ParameterValue.RecordParameter all)
+                || !ExpressionScope.containsOutput(references())) {
+            return evaluator.bind(parameters).map(Record.class::cast);
+        }
+        var components = new ArrayList<ParameterValue>();
+        for (var component : all.components()) {
+            if (ExpressionScope.containsOutput(component.references())) {
+                components.add(component);
+            } else {
+                evaluator
+                        .bind(component)
+                        .map(ParameterValue.ConstantParameter::new)
+                        .ifPresent(components::add);
+            }
+        }
+        if (components.size() < all.components().size()) {
+            return Optional.empty();
+        }
+        var rest = new ParameterValue.RecordParameter(all.shape(), components, all.position());
+        return Optional.of(new ParameterValue.UnfinishedParameters(rest, capture.apply(rest.references())));
+    }
 
-/** Returns this invocation with the result of {@link #bindTask} for each host. */
-public StepInvocation<P> withHostParameters(Map<String, Record> bound) {
-return new StepInvocation<>(type, conditions, new ParameterValue.HostParameters(bound), entry, environment);
-}
+    /** Returns this invocation with the result of {@link #bindTask} for each host. */
+    public StepInvocation<P> withHostParameters(Map<String, Record> bound) {
+        return new StepInvocation<>(type, conditions, new ParameterValue.HostParameters(bound), entry, environment);
+    }
 
-@Override
+    @Override
     public String toString() {
         return type.name() + " at " + position();
     }

@@ -1,7 +1,7 @@
 package dev.runbook.engine.language.bind;
 
-import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.MessageText;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.SourcePath;

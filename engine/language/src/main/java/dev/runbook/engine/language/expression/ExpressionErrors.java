@@ -29,11 +29,8 @@ public final class ExpressionErrors {
 
     /** Returns the error for a qualified name whose value is not known where the name is used. */
     static Optional<Problem> findUnavailableValueProblem(
-            String name,
-            VariableDeclarations.Declaration declared,
-            SourcePosition position,
-            int step) {
-        
+            String name, VariableDeclarations.Declaration declared, SourcePosition position, int step) {
+
         if (declared.availableFrom() <= step) {
             return Optional.empty();
         }
@@ -62,11 +59,16 @@ public final class ExpressionErrors {
                     String.join(".", path) + " is an output of a later step",
                     "only outputs of earlier steps can be used"));
         }
-        if (root.equals("steps") && path.size() > 2 && path.get(2).matches("code|rc|stdout|stdout_lines|stderr|status|body")) {
-var field = path.get(2).replace("code", "rc").replace("body", "content");
-return Optional.of(createUnknownNameProblem(position, "the result of a command or a request is not available under \"steps\"", "replace `id: %1$s` with `register: %1$s`, and use `%1$s.%2$s`".formatted(path.get(1), field)));
-}
-return Optional.of(createUnknownFieldProblem(path, position, declarations));
+        if (root.equals("steps")
+                && path.size() > 2
+                && path.get(2).matches("code|rc|stdout|stdout_lines|stderr|status|body")) {
+            var field = path.get(2).replace("code", "rc").replace("body", "content");
+            return Optional.of(createUnknownNameProblem(
+                    position,
+                    "the result of a command or a request is not available under \"steps\"",
+                    "replace `id: %1$s` with `register: %1$s`, and use `%1$s.%2$s`".formatted(path.get(1), field)));
+        }
+        return Optional.of(createUnknownFieldProblem(path, position, declarations));
     }
 
     private static Problem createUnknownFieldProblem(

@@ -1,12 +1,12 @@
 package dev.runbook.engine.language.expression;
 
-import java.util.Set;
-import java.util.function.Function;
 import dev.runbook.engine.language.inventory.ConnectionSettingsResult;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The values that expressions may use on one host.
@@ -18,19 +18,24 @@ import java.util.Optional;
  *     override all other variables. It also finds the outputs of earlier stages, by their qualified names.
  */
 public record ExpressionScope(
-        InventoryHost host, Map<String, Object> inputs, Map<String, Map<String, Object>> outputs, String runId, Function<String, Optional<Object>> taskVariables) {
-public ExpressionScope(InventoryHost host, Map<String, Object> inputs, Map<String, Map<String, Object>> outputs, String runId) {
-this(host, inputs, outputs, runId, _ -> Optional.empty());
-}
+        InventoryHost host,
+        Map<String, Object> inputs,
+        Map<String, Map<String, Object>> outputs,
+        String runId,
+        Function<String, Optional<Object>> taskVariables) {
+    public ExpressionScope(
+            InventoryHost host, Map<String, Object> inputs, Map<String, Map<String, Object>> outputs, String runId) {
+        this(host, inputs, outputs, runId, _ -> Optional.empty());
+    }
 
-/** Returns whether any of the references of an expression is the output of a step. */
-public static boolean containsOutput(Set<String> references) {
-return references.stream().anyMatch(name -> name.startsWith("steps."));
-}
+    /** Returns whether any of the references of an expression is the output of a step. */
+    public static boolean containsOutput(Set<String> references) {
+        return references.stream().anyMatch(name -> name.startsWith("steps."));
+    }
 
-public ExpressionScope withTaskVariables(Map<String, Object> variables) {
-return new ExpressionScope(host, inputs, outputs, runId, name -> Optional.ofNullable(variables.get(name)));
-}
+    public ExpressionScope withTaskVariables(Map<String, Object> variables) {
+        return new ExpressionScope(host, inputs, outputs, runId, name -> Optional.ofNullable(variables.get(name)));
+    }
 
     public ExpressionScope {
         inputs = Map.copyOf(inputs);
@@ -54,7 +59,8 @@ return new ExpressionScope(host, inputs, outputs, runId, name -> Optional.ofNull
         return switch (parts[0]) {
             case "inputs" -> Optional.ofNullable(inputs.get(parts[1]));
             case "steps" ->
-                Optional.ofNullable(outputs.getOrDefault(parts[1], Map.of()).get(parts[2])).or(() -> taskVariables.apply(name));
+                Optional.ofNullable(outputs.getOrDefault(parts[1], Map.of()).get(parts[2]))
+                        .or(() -> taskVariables.apply(name));
 
             case "run" -> Optional.of(runId);
             default -> throw new IllegalArgumentException("undeclared name: " + name);

@@ -14,13 +14,11 @@ import java.util.function.Function;
  * Parses Jinja, and checks it against the names that are visible at one point of a runbook. Each method takes the index
  * of the step that contains the text, and returns empty after reporting an error.
  */
-public record ExpressionTemplateParser(
-        VariableDeclarations declarations,  Consumer<Problem> problems) {
-
+public record ExpressionTemplateParser(VariableDeclarations declarations, Consumer<Problem> problems) {
 
     /** Returns a parser that reports its problems elsewhere. */
     public ExpressionTemplateParser withProblems(Consumer<Problem> other) {
-        return new ExpressionTemplateParser(declarations,  other);
+        return new ExpressionTemplateParser(declarations, other);
     }
 
     /** Parses a YAML scalar that contains Jinja. */

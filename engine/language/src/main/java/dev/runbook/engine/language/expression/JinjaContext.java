@@ -37,7 +37,9 @@ final class JinjaContext {
         this.scope = scope;
         this.usage = usage;
         variables = new HostVariables(
-                declarations.index().inventory(), scope.host(), name -> scope.taskVariables().apply(name).or(() -> declarations.findValue(name, scope, usage)));
+                declarations.index().inventory(),
+                scope.host(),
+                name -> scope.taskVariables().apply(name).or(() -> declarations.findValue(name, scope, usage)));
     }
 
     /** Returns the value of a variable, of a qualified name or of a prefix of qualified names. */

@@ -24,7 +24,7 @@ final class NameResolver {
 
     private static final Set<String> LOOKUPS = Set.of("lookup", "query", "q");
 
-/** The variables of an inventory that have the same value on all hosts. */
+    /** The variables of an inventory that have the same value on all hosts. */
     private static final Set<String> SHARED = Set.of("groups", "hostvars");
 
     private static final Map<String, JinjaType> MAGIC_TYPES =
@@ -79,7 +79,9 @@ final class NameResolver {
         } else if (isNamespace(path)) {
             return resolveQualifiedName(use);
         }
-        uses.computeIfAbsent(root, _ -> new ArrayList<>()).add(use); if (use.isCalled()) { return new Binding(1, JinjaType.ANY);
+        uses.computeIfAbsent(root, _ -> new ArrayList<>()).add(use);
+        if (use.isCalled()) {
+            return new Binding(1, JinjaType.ANY);
         }
         int length = root.equals("vars") && path.size() > 1 ? 2 : 1;
         var name = path.get(length - 1);
@@ -106,10 +108,7 @@ final class NameResolver {
         var root = path.getFirst();
         return NAMESPACES.contains(root)
                 && !declarations.values().containsKey("vars." + root)
-                && !(isFile
-                        && (path.size() == 1
-                                
-                                || declarations.index().hasVariable(root)));
+                && !(isFile && (path.size() == 1 || declarations.index().hasVariable(root)));
     }
 
     /** Recognizes {@code input.NAME} and {@code step.ID}, unless the inventory has such a variable. */
@@ -124,8 +123,7 @@ final class NameResolver {
             var name = String.join(".", use.path().subList(0, length));
             var declared = declarations.values().get(name);
             if (declared != null) {
-                ExpressionErrors.findUnavailableValueProblem(
-                                name, declared, use.position(), step)
+                ExpressionErrors.findUnavailableValueProblem(name, declared, use.position(), step)
                         .ifPresent(this::reject);
                 uses.computeIfAbsent(name, _ -> new ArrayList<>()).add(use);
                 return new Binding(length, useDeclaration(name, use).toJinjaType());

@@ -109,7 +109,4 @@ public final class Template {
                     variables.explain(e, names.isFile() ? "template-failed" : "expression-failed"));
         }
     }
-
-
-
 }

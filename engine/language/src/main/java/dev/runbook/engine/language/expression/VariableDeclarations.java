@@ -1,8 +1,8 @@
 package dev.runbook.engine.language.expression;
 
-import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.engine.jinja.LazyMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,15 +79,16 @@ public record VariableDeclarations(
         });
     }
 
-/** Returns {@code inputs}, {@code run}, {@code steps} or a part of them as a Jinja value, if anything is declared there. */
-public Optional<Object> findNamespace(String name, ExpressionScope scope, SourcePosition usage) {
-var keys = listNamesWithPrefix(name + ".");
-if (keys.isEmpty()) {
-return Optional.empty();
-}
-return Optional.of(new LazyMap(keys, key -> {
-var qualified = name + "." + key;
-return findNamespace(qualified, scope, usage).orElseGet(() -> new JinjaContext(this, Set.of(), scope, usage).lookUp(qualified));
-}));
-}
+    /** Returns {@code inputs}, {@code run}, {@code steps} or a part of them as a Jinja value, if anything is declared there. */
+    public Optional<Object> findNamespace(String name, ExpressionScope scope, SourcePosition usage) {
+        var keys = listNamesWithPrefix(name + ".");
+        if (keys.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new LazyMap(keys, key -> {
+            var qualified = name + "." + key;
+            return findNamespace(qualified, scope, usage)
+                    .orElseGet(() -> new JinjaContext(this, Set.of(), scope, usage).lookUp(qualified));
+        }));
+    }
 }

@@ -110,7 +110,6 @@ public record VariableDefinition(ExpressionType type, Set<String> references, Ev
                                 Objects.requireNonNull(entries.get(key)).evaluate(scope, usage), usage))));
     }
 
-
     private static Set<String> collectReferences(Collection<VariableDefinition> parts) {
         return parts.stream().flatMap(part -> part.references().stream()).collect(Collectors.toSet());
     }

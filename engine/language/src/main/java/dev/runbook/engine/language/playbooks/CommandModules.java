@@ -6,7 +6,6 @@ import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.CommandText;
-import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.jinja.JinjaException;
@@ -274,8 +273,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         }
         if (value.isEmpty()) {
             boolean mayChange = scope.task.findConstantCondition("changed_when").orElse(true);
-            return new CommandSideEffect.PermanentSideEffect(
-                    mayChange ? Optional.empty() : Optional.of(RunTimeExpression.FALSE), Optional.empty());
+            return new CommandSideEffect.PermanentSideEffect(mayChange);
         }
         if (!(value.get() instanceof String line) || line.isBlank()) {
             throw Refusals.invalid(

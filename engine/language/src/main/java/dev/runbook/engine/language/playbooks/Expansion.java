@@ -80,11 +80,11 @@ final class Expansion {
         isEscalated = request.values().contains(Playbooks.ESCALATION);
 
         var steps = loaded.runbook().steps();
-        writer = new StepWriter( steps.getLast().index() + 1);
+        writer = new StepWriter(steps.getLast().index() + 1);
         stages = new Stages(this, writer, engine);
         reads = new HostReads(this, reader, firstReads);
         files = new PlaybookFiles(request.environment(), inventory, problems::add, this);
-typedSteps = new TypedSteps(this);
+        typedSteps = new TypedSteps(this);
     }
 
     HostState getState(InventoryHost host) {
@@ -95,7 +95,6 @@ typedSteps = new TypedSteps(this);
     TaskScope createStaticScope(Task task, Play play) {
         return new TaskScope(this, play, task, new HostState(InventoryHost.IMPLICIT_LOCALHOST), Map.of());
     }
-
 
     HostPattern parsePattern(YamlValue value, TaskScope scope) {
         var text = String.join(
@@ -142,13 +141,16 @@ typedSteps = new TypedSteps(this);
         return host.connectionSettings() instanceof ConnectionSettingsResult.ValidSettings;
     }
 
-/** Returns the hosts of a step whose pattern has been checked. */
-List<HostState> selectStepHosts(HostPattern pattern) {
-if (inventory.hosts().isEmpty()) {
-return selectHosts(pattern);
-}
-return pattern.selectHostsWithinLimit(inventory, loaded.limit()).stream().filter(host -> !loaded.unreachable().contains(host.name())).map(this::getState).toList();
-}
+    /** Returns the hosts of a step whose pattern has been checked. */
+    List<HostState> selectStepHosts(HostPattern pattern) {
+        if (inventory.hosts().isEmpty()) {
+            return selectHosts(pattern);
+        }
+        return pattern.selectHostsWithinLimit(inventory, loaded.limit()).stream()
+                .filter(host -> !loaded.unreachable().contains(host.name()))
+                .map(this::getState)
+                .toList();
+    }
 
     List<InventoryHost> listUsedHosts() {
         var hosts = new LinkedHashMap<>(usedHosts);

@@ -3,7 +3,6 @@ package dev.runbook.engine.language.playbooks;
 import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.yaml.YamlValue;
@@ -50,10 +49,10 @@ final class ItemRun {
     private Optional<String> possibleFailure = Optional.empty();
 
     private final Optional<RunbookPlay.Single> typed;
-private final List<StepWhenCondition.TaskCondition.PlannedCondition> plannedConditions = new ArrayList<>();
-private boolean isSkipped;
+    private final List<StepWhenCondition.TaskCondition.PlannedCondition> plannedConditions = new ArrayList<>();
+    private boolean isSkipped;
 
-private Trigger condition;
+    private Trigger condition;
     private boolean hasPrivateInput;
     private Concealment concealment = Concealment.NONE;
     private Optional<TaskEvaluator.Evaluation> evaluation = Optional.empty();
@@ -83,7 +82,7 @@ private Trigger condition;
         task = owner.task;
         expansion = owner.expansion;
         stages = expansion.stages;
-typed = expansion.typedSteps.find(task);
+        typed = expansion.typedSteps.find(task);
         condition = owner.notification;
         hasPrivateInput = isPrivate;
         locals = new HashMap<>(earlier);
@@ -108,14 +107,14 @@ typed = expansion.typedSteps.find(task);
     }
 
     Optional<HostStep> findStep() {
-return step;
-}
+        return step;
+    }
 
-boolean isSkipped() {
-return isSkipped;
-}
+    boolean isSkipped() {
+        return isSkipped;
+    }
 
-boolean hasUnknownItem() {
+    boolean hasUnknownItem() {
         return loopVariables.values().stream().anyMatch(value -> value instanceof Variable || value instanceof LazyMap);
     }
 
@@ -209,7 +208,7 @@ boolean hasUnknownItem() {
     private void start() {
         concealment = createScope().findConcealment();
         if (!checkConditions()) {
-isSkipped = true;
+            isSkipped = true;
             return;
         }
         try {
@@ -221,7 +220,7 @@ isSkipped = true;
         }
         var evaluated = evaluation.get();
         if (condition.isNever() || (!canEngineDecideCondition(evaluated) && !decideCondition())) {
-isSkipped = true;
+            isSkipped = true;
             evaluation = Optional.empty();
             return;
         }
@@ -254,10 +253,13 @@ isSkipped = true;
             }
             try {
                 var changes = condition.isCertain() ? scope.findChangeTest(written) : Optional.<Trigger>empty();
-                var planned = stages.evaluate(task, () -> typed.flatMap(definition -> new TypedTask(scope, definition).findPlannedCondition(written)));
-if (planned.isPresent()) {
-plannedConditions.add(planned.get());
-} else if (changes.isPresent()) {
+                var planned = stages.evaluate(
+                        task,
+                        () -> typed.flatMap(
+                                definition -> new TypedTask(scope, definition).findPlannedCondition(written)));
+                if (planned.isPresent()) {
+                    plannedConditions.add(planned.get());
+                } else if (changes.isPresent()) {
                     condition = changes.get();
                 } else if (!stages.evaluate(task, () -> scope.holds(List.of(written)))) {
                     return false;
@@ -291,7 +293,10 @@ plannedConditions.add(planned.get());
         // A handler that is not notified leaves its variable as it is.
         boolean mayKeepVariable = owner.register.isPresent() && !owner.notification.isCertain();
         return isOneStep
-                && typed.map(RunbookPlay.Single::step).filter(TypedSteps::isClusterWide).isEmpty() && !isJudged(evaluated)
+                && typed.map(RunbookPlay.Single::step)
+                        .filter(TypedSteps::isClusterWide)
+                        .isEmpty()
+                && !isJudged(evaluated)
                 && !mayKeepVariable
                 && condition.doubt().isEmpty();
     }
@@ -357,7 +362,7 @@ plannedConditions.add(planned.get());
 
     private void printMessage(TaskEvaluator.Evaluation evaluated, String text) {
         var shown = hasPrivateInput ? PrivateValues.HIDDEN_MESSAGE : text;
-        var action = new ControllerEvaluatedAction.PrintMessage(RunTimeText.of(shown));
+        var action = new ControllerEvaluatedAction.PrintMessage(shown);
         write(
                 new StepWriter.Kind(ActionStep.MESSAGE, Optional.empty(), false, Optional.empty()),
                 new ActionStep.Parameters(List.of(action)),
@@ -456,12 +461,17 @@ plannedConditions.add(planned.get());
             }
         }
         var fields = TaskResults.ofStep(evaluated.outcome(), written.getResult());
-if (typed.isPresent() && evaluated.outcome() instanceof Outcome.Change bound && task.getModule().equals("command") && written.getResult().command().isPresent()) {
-// As for the module, a command that has failed may have changed something.
-var call = typed.get().step().call().withHostParameters(Map.of(written.host, bound.parameters()));
-fields.put("changed", !call.resolveStaticParameters(Map.of()).field("read_only").hasValue(true));
-}
-return fields;
+        if (typed.isPresent()
+                && evaluated.outcome() instanceof Outcome.Change bound
+                && task.getModule().equals("command")
+                && written.getResult().command().isPresent()) {
+            // As for the module, a command that has failed may have changed something.
+            var call = typed.get().step().call().withHostParameters(Map.of(written.host, bound.parameters()));
+            fields.put(
+                    "changed",
+                    !call.resolveStaticParameters(Map.of()).field("read_only").hasValue(true));
+        }
+        return fields;
     }
 
     /** Runs a command for a forecast, if both its author and the user permit that. */
@@ -712,11 +722,14 @@ return fields;
 
     private StepWriter.Effects describeEffects(Optional<String> destination) {
         if (typed.isPresent() && task.getModule().matches("debug|assert")) {
-return StepWriter.Effects.NONE;
-}
-// A step such as snapshot writes on the controller.
-boolean mayDownload = task.getModule().equals("fetch") || typed.map(RunbookPlay.Single::step).filter(TypedSteps::mustSucceed).isPresent();
-if (!isLocal(getTarget()) && !mayDownload) {
+            return StepWriter.Effects.NONE;
+        }
+        // A step such as snapshot writes on the controller.
+        boolean mayDownload = task.getModule().equals("fetch")
+                || typed.map(RunbookPlay.Single::step)
+                        .filter(TypedSteps::mustSucceed)
+                        .isPresent();
+        if (!isLocal(getTarget()) && !mayDownload) {
             return new StepWriter.Effects(true, Optional.empty());
         }
         var path = destination
@@ -770,7 +783,12 @@ if (!isLocal(getTarget()) && !mayDownload) {
         var triggers = condition.resolve().steps().stream()
                 .map(cause -> new HostTask.Cause(cause.key().step(), cause.host, cause.task))
                 .toList();
-        var hostTask = new HostTask(triggers, uncertainty, getConcealment(), typed.isPresent() && (owner.register.isPresent() || kind.isJudged()), List.copyOf(plannedConditions));
+        var hostTask = new HostTask(
+                triggers,
+                uncertainty,
+                getConcealment(),
+                typed.isPresent() && (owner.register.isPresent() || kind.isJudged()),
+                List.copyOf(plannedConditions));
         expansion.writer.add(new StepWriter.Entry(
                 part,
                 kind,

@@ -83,7 +83,6 @@ record LocalhostModules(TaskScope scope, ModuleArguments arguments) {
                 List.of(request.isPresent() ? 200 : 0),
                 true,
                 false,
-                Optional.empty(),
                 request,
                 Optional.empty());
         return Optional.of(new Outcome.Command(

@@ -1,8 +1,8 @@
 package dev.runbook.engine.language.playbooks;
 
-import dev.runbook.engine.language.StepBlock;
-import dev.runbook.engine.language.RunbookPlay;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.engine.language.RunbookPlay;
+import dev.runbook.engine.language.StepBlock;
 import java.util.List;
 
 /** A part of a play after its static imports have been read. */
@@ -18,9 +18,9 @@ sealed interface PlayNode {
 
     record RoleRun(Role role, List<PlayNode> dependencies, List<PlayNode> tasks) implements PlayNode {}
 
-/** A step of a runbook, which has its own hosts. {@code node} is its task, or the tasks that it imports. */
-record RunbookStep(RunbookPlay.Single source, PlayNode node) implements PlayNode {}
+    /** A step of a runbook, which has its own hosts. {@code node} is its task, or the tasks that it imports. */
+    record RunbookStep(RunbookPlay.Single source, PlayNode node) implements PlayNode {}
 
-/** A part of a runbook that has {@code serial}. */
-record Batches(StepBlock block, PlayNode node) implements PlayNode {}
+    /** A part of a runbook that has {@code serial}. */
+    record Batches(StepBlock block, PlayNode node) implements PlayNode {}
 }

@@ -1,6 +1,5 @@
 package dev.runbook.engine.language.playbooks;
 
-import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
@@ -8,6 +7,7 @@ import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
 import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.language.TaskSyntax;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -245,8 +245,8 @@ record PlayReader(Expansion expansion, Play play) {
                 case PlayNode.Single(var task) -> handlers.add(task);
                 case PlayNode.Block block -> addHandlers(block.tasks(), handlers);
                 case PlayNode.RunbookStep step -> addHandlers(List.of(step.node()), handlers);
-case PlayNode.Batches batches -> addHandlers(List.of(batches.node()), handlers);
-case PlayNode.RoleRun _ -> throw Refusals.create("wrong-value", "a handler cannot import a role", "");
+                case PlayNode.Batches batches -> addHandlers(List.of(batches.node()), handlers);
+                case PlayNode.RoleRun _ -> throw Refusals.create("wrong-value", "a handler cannot import a role", "");
             }
         }
     }

@@ -64,9 +64,9 @@ final class PlayRun {
     private OptionalInt alwaysFloor = OptionalInt.empty();
 
     /** The hosts of the current batch. In a runbook, {@link Play#batch} has only those of the current step. */
-private List<HostState> wholeBatch = List.of();
+    private List<HostState> wholeBatch = List.of();
 
-private boolean isInHandler;
+    private boolean isInHandler;
 
     PlayRun(Expansion expansion, Mapping keys, Path directory) {
         this.expansion = expansion;
@@ -109,8 +109,10 @@ private boolean isInHandler;
         var parent = new Task(
                 root.own(),
                 imported.stream().map(keys -> Task.without(keys, "vars")).toList(),
-                List.of(), Map.of(), Optional.empty());
-boolean gathers = scope.findFlag("gather_facts")
+                List.of(),
+                Map.of(),
+                Optional.empty());
+        boolean gathers = scope.findFlag("gather_facts")
                 .orElse(!expansion.files.findSetting("gathering").equals(Optional.of("explicit")));
 
         var roles = reader.readRoles(root.find("roles"), parent, play.roleHandlers);
@@ -143,9 +145,7 @@ boolean gathers = scope.findFlag("gather_facts")
                 batch.forEach(host -> setFactUser(root, host));
             }
             expansion.writer.beginBatch(
-                    sizes.isEmpty()
-                            ? pattern
-                            : toPattern(batch),
+                    sizes.isEmpty() ? pattern : toPattern(batch),
                     sizes.isEmpty() ? OptionalInt.empty() : OptionalInt.of(size),
                     play.keys.position());
             runSections(batch, List.of(before, tasks, after));
@@ -158,93 +158,104 @@ boolean gathers = scope.findFlag("gather_facts")
         hosts.forEach(HostState::finishPlay);
     }
 
-private static HostPattern toPattern(List<HostState> hosts) {
-return new HostPatternParser(_ -> {}).parseArgument(hosts.stream().map(HostState::name).collect(Collectors.joining(","))).orElseThrow();
-}
+    private static HostPattern toPattern(List<HostState> hosts) {
+        return new HostPatternParser(_ -> {})
+                .parseArgument(hosts.stream().map(HostState::name).collect(Collectors.joining(",")))
+                .orElseThrow();
+    }
 
-/** Runs a runbook as one play, whose hosts are those of all its steps. */
-void runRunbook(RunbookPlay runbook) {
-var loaded = expansion.loaded;
-var selected = new LinkedHashSet<HostState>();
-loaded.selectedSteps().forEach(step -> selected.addAll(expansion.selectStepHosts(step.hosts())));
-var hosts = selected.stream().filter(state -> expansion.checkConnection(state.host)).toList();
-play.hosts = hosts;
-play.batch = hosts;
-var taskReader = new RunbookTaskReader(expansion, reader);
-var tasks = taskReader.read(runbook.tasks(), root);
-PlayReader.addHandlers(taskReader.read(runbook.handlers(), root), play.ownHandlers);
-requestFacts(hosts);
-runSections(hosts, List.of(tasks, List.of()));
-}
+    /** Runs a runbook as one play, whose hosts are those of all its steps. */
+    void runRunbook(RunbookPlay runbook) {
+        var loaded = expansion.loaded;
+        var selected = new LinkedHashSet<HostState>();
+        loaded.selectedSteps().forEach(step -> selected.addAll(expansion.selectStepHosts(step.hosts())));
+        var hosts = selected.stream()
+                .filter(state -> expansion.checkConnection(state.host))
+                .toList();
+        play.hosts = hosts;
+        play.batch = hosts;
+        var taskReader = new RunbookTaskReader(expansion, reader);
+        var tasks = taskReader.read(runbook.tasks(), root);
+        PlayReader.addHandlers(taskReader.read(runbook.handlers(), root), play.ownHandlers);
+        requestFacts(hosts);
+        runSections(hosts, List.of(tasks, List.of()));
+    }
 
-/** Runs a step of a runbook on those of its hosts that have reached it. A role sees them as the hosts of its play. */
-private void runStep(PlayNode.RunbookStep node, List<HostState> reached) {
-var step = node.source().step();
-if (!step.isSelectedBy(expansion.tags)) {
-return;
-}
-var all = play.hosts;
-int handlerCount = play.includedHandlers.size();
-play.hosts = expansion.selectStepHosts(step.hosts());
-play.batch = intersect(play.hosts, wholeBatch);
-try {
-var hosts = intersect(play.hosts, reached);
-if (play.hosts.isEmpty() && node.source().isTyped() && node.node() instanceof PlayNode.Single(var task)) {
-// A lint rule reports a required step that has no hosts.
-expansion.writer.setHosts(step.hosts());
-expansion.writer.beginTask(task, Optional.of(step), false);
-expansion.typedSteps.record(task, step, List.of());
-}
-run(List.of(node.node()), hosts);
-// The steps after an included role can rely on its handlers. As at the end of a play, there are two passes.
-var added = List.copyOf(play.includedHandlers.subList(handlerCount, play.includedHandlers.size()));
-if (!added.isEmpty()) {
-runHandlers(hosts, added);
-runHandlers(hosts, added);
-}
-} finally {
-play.hosts = all;
-play.batch = wholeBatch;
-}
-}
+    /** Runs a step of a runbook on those of its hosts that have reached it. A role sees them as the hosts of its play. */
+    private void runStep(PlayNode.RunbookStep node, List<HostState> reached) {
+        var step = node.source().step();
+        if (!step.isSelectedBy(expansion.tags)) {
+            return;
+        }
+        var all = play.hosts;
+        int handlerCount = play.includedHandlers.size();
+        play.hosts = expansion.selectStepHosts(step.hosts());
+        play.batch = intersect(play.hosts, wholeBatch);
+        try {
+            var hosts = intersect(play.hosts, reached);
+            if (play.hosts.isEmpty() && node.source().isTyped() && node.node() instanceof PlayNode.Single(var task)) {
+                // A lint rule reports a required step that has no hosts.
+                expansion.writer.setHosts(step.hosts());
+                expansion.writer.beginTask(task, Optional.of(step), false);
+                expansion.typedSteps.record(task, step, List.of());
+            }
+            run(List.of(node.node()), hosts);
+            // The steps after an included role can rely on its handlers. As at the end of a play, there are two passes.
+            var added = List.copyOf(play.includedHandlers.subList(handlerCount, play.includedHandlers.size()));
+            if (!added.isEmpty()) {
+                runHandlers(hosts, added);
+                runHandlers(hosts, added);
+            }
+        } finally {
+            play.hosts = all;
+            play.batch = wholeBatch;
+        }
+    }
 
-private void runBatches(PlayNode.Batches node, List<HostState> reached) {
-var block = node.block();
-var hosts = intersect(expansion.selectStepHosts(block.hosts()), reached);
-int size = block.serial().orElseThrow();
-var all = wholeBatch;
-try {
-for (int from = 0; from < hosts.size(); from += size) {
-play.batch = hosts.subList(from, Math.min(hosts.size(), from + size));
-expansion.writer.beginBatch(toPattern(play.batch), block.serial(), block.position());
-runSections(play.batch, List.of(List.of(node.node()), List.of()));
-}
-} finally {
-wholeBatch = all;
-play.batch = all;
-expansion.writer.beginBatch(block.hosts(), OptionalInt.empty(), block.position());
-}
-}
+    private void runBatches(PlayNode.Batches node, List<HostState> reached) {
+        var block = node.block();
+        var hosts = intersect(expansion.selectStepHosts(block.hosts()), reached);
+        int size = block.serial().orElseThrow();
+        var all = wholeBatch;
+        try {
+            for (int from = 0; from < hosts.size(); from += size) {
+                play.batch = hosts.subList(from, Math.min(hosts.size(), from + size));
+                expansion.writer.beginBatch(toPattern(play.batch), block.serial(), block.position());
+                runSections(play.batch, List.of(List.of(node.node()), List.of()));
+            }
+        } finally {
+            wholeBatch = all;
+            play.batch = all;
+            expansion.writer.beginBatch(block.hosts(), OptionalInt.empty(), block.position());
+        }
+    }
 
-private static List<HostState> intersect(List<HostState> ordered, List<HostState> others) {
-return ordered.stream().filter(Set.copyOf(others)::contains).toList();
-}
+    private static List<HostState> intersect(List<HostState> ordered, List<HostState> others) {
+        return ordered.stream().filter(Set.copyOf(others)::contains).toList();
+    }
 
-/** Returns false if a host is certain to skip a task. A condition on a planned output ends no stage here. */
-private boolean mayRun(Task task, HostState host) {
-var scope = createScope(task, host);
-var typed = expansion.typedSteps.find(task);
-try {
-return TaskLoop.hasLoop(task) || stages.evaluate(task, () -> scope.holds(task.listConditions().stream().filter(written -> typed.flatMap(step -> new TypedTask(scope, step).findPlannedCondition(written)).isEmpty()).toList()));
-} catch (JinjaException | MissingValueException _) {
-// The task itself reports the error or the doubt.
-return true;
-}
-}
+    /** Returns false if a host is certain to skip a task. A condition on a planned output ends no stage here. */
+    private boolean mayRun(Task task, HostState host) {
+        var scope = createScope(task, host);
+        var typed = expansion.typedSteps.find(task);
+        try {
+            return TaskLoop.hasLoop(task)
+                    || stages.evaluate(
+                            task,
+                            () -> scope.holds(task.listConditions().stream()
+                                    .filter(written -> typed.flatMap(
+                                                    step -> new TypedTask(scope, step).findPlannedCondition(written))
+                                            .isEmpty())
+                                    .toList()));
+        } catch (JinjaException | MissingValueException _) {
+            // The task itself reports the error or the doubt.
+            return true;
+        }
+    }
 
     private void runSections(List<HostState> batch, List<List<PlayNode>> sections) {
         wholeBatch = batch;
-for (var section : sections) {
+        for (var section : sections) {
             run(section, batch);
             flushHandlers(batch);
         }
@@ -319,8 +330,8 @@ for (var section : sections) {
                 case PlayNode.Single(var task) -> runSingle(task, active);
                 case PlayNode.Block block -> runBlock(block, active);
                 case PlayNode.RunbookStep step -> runStep(step, active);
-case PlayNode.Batches batches -> runBatches(batches, active);
-case PlayNode.RoleRun role -> runRole(role, active);
+                case PlayNode.Batches batches -> runBatches(batches, active);
+                case PlayNode.RoleRun role -> runRole(role, active);
             }
         }
     }
@@ -477,7 +488,8 @@ case PlayNode.RoleRun role -> runRole(role, active);
                 .collect(Collectors.toSet());
         var wanted = expansion.tags;
         return isInHandler
-                || task.findOwnSource().isPresent() || tags.contains("always")
+                || task.findOwnSource().isPresent()
+                || tags.contains("always")
                 || !Collections.disjoint(tags, wanted)
                 || (wanted.contains("untagged") && tags.isEmpty())
                 || (!tags.contains("never")
@@ -496,30 +508,32 @@ case PlayNode.RoleRun role -> runRole(role, active);
                 .filter(host -> once.filter(host.finishedRoles::contains).isEmpty())
                 .toList();
         if (isInHandler && task.findOwnSource().isPresent()) {
-var pattern = task.findOwnSource().get().step().hosts();
-hosts = pattern.equals(HostPattern.all()) ? hosts : intersect(hosts, expansion.selectStepHosts(pattern));
-}
-if (hosts.isEmpty()) {
+            var pattern = task.findOwnSource().get().step().hosts();
+            hosts = pattern.equals(HostPattern.all()) ? hosts : intersect(hosts, expansion.selectStepHosts(pattern));
+        }
+        if (hosts.isEmpty()) {
             return;
         }
         var scope = createScope(task, hosts.getFirst());
-var typed = expansion.typedSteps.find(task).map(RunbookPlay.Single::step);
+        var typed = expansion.typedSteps.find(task).map(RunbookPlay.Single::step);
         if (!stages.evaluate(task, () -> isSelectedByTags(task, scope))) {
             return;
         }
         boolean runsOnce = !task.getModule().equals("meta") && scope.mayHaveFlag("run_once", true);
         if (typed.isPresent()) {
-expansion.typedSteps.checkFailureHandling(task, typed.get(), hosts.getFirst().rescueDepth > 0, alwaysFloor.isPresent());
-// A handler that failed after such a step could not get the old files back.
-if (TypedSteps.limitsRollback(typed.get()) && hosts.stream().anyMatch(host -> mayRun(task, host))) {
-flushHandlers(wholeBatch);
-}
-}
-if (task.source().isPresent()) {
-expansion.writer.setHosts(isInHandler ? toPattern(hosts) : task.source().get().step().hosts());
-}
-expansion.writer.beginTask(task, typed, runsOnce);
-if (runsOnce) {
+            expansion.typedSteps.checkFailureHandling(
+                    task, typed.get(), hosts.getFirst().rescueDepth > 0, alwaysFloor.isPresent());
+            // A handler that failed after such a step could not get the old files back.
+            if (TypedSteps.limitsRollback(typed.get()) && hosts.stream().anyMatch(host -> mayRun(task, host))) {
+                flushHandlers(wholeBatch);
+            }
+        }
+        if (task.source().isPresent()) {
+            expansion.writer.setHosts(
+                    isInHandler ? toPattern(hosts) : task.source().get().step().hosts());
+        }
+        expansion.writer.beginTask(task, typed, runsOnce);
+        if (runsOnce) {
             hosts = selectFirstHost(task, hosts, notifications);
         }
         var runs = new ArrayList<TaskRun>();
@@ -542,7 +556,7 @@ if (runsOnce) {
             }
         }
         typed.ifPresent(step -> expansion.typedSteps.record(task, step, runs));
-recordFailures(task, runs, runsOnce);
+        recordFailures(task, runs, runsOnce);
         for (var run : runs) {
             run.listNotifications().forEach((topic, trigger) -> notifyHandlers(topic, trigger, run.state, task));
         }
@@ -555,7 +569,11 @@ recordFailures(task, runs, runsOnce);
     private List<HostState> selectFirstHost(Task task, List<HostState> hosts, Map<HostState, Trigger> notifications) {
         for (var host : hosts.subList(0, hosts.size() - 1)) {
             try {
-                if (!stages.evaluate(task, notifications.getOrDefault(host, Trigger.ALWAYS)::holds) || (task.findOwnSource().filter(RunbookPlay.Single::isTyped).isPresent() && !mayRun(task, host))) {
+                if (!stages.evaluate(task, notifications.getOrDefault(host, Trigger.ALWAYS)::holds)
+                        || (task.findOwnSource()
+                                        .filter(RunbookPlay.Single::isTyped)
+                                        .isPresent()
+                                && !mayRun(task, host))) {
                     continue;
                 }
                 expansion.hasEstimates |= host.findDoubt().isPresent();
@@ -798,17 +816,18 @@ recordFailures(task, runs, runsOnce);
     }
 
     private void flushHandlers(List<HostState> hosts) {
-runHandlers(hosts, play.listHandlers());
-}
+        runHandlers(hosts, play.listHandlers());
+    }
 
-private void runHandlers(List<HostState> hosts, List<Task> handlers) {
+    private void runHandlers(List<HostState> hosts, List<Task> handlers) {
         if (isInHandler || hosts.isEmpty()) {
             return;
         }
         isInHandler = true;
         try {
             listActive(hosts).forEach(this::resolveTopics);
-            for (var handler : handlers) { var notified = new LinkedHashMap<HostState, Trigger>();
+            for (var handler : handlers) {
+                var notified = new LinkedHashMap<HostState, Trigger>();
                 for (var host : listActive(hosts)) {
                     var trigger = host.notifications.remove(handler);
                     if (trigger != null && !trigger.isNever()) {

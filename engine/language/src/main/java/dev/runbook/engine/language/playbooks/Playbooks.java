@@ -32,18 +32,23 @@ public final class Playbooks {
     void run(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
 
         expansion.problems.addAll(loaded.warnings());
-        var file = request.environment().workingDirectory().resolve(request.runbook()).normalize();
-var start = new Mapping(loaded.runbook().steps().getFirst().position(), List.of());
-var play = loaded.runbook().play();
-expansion.reportFailures(start, () -> {
-if (play.isPresent()) {
-new PlayRun(expansion, start, file.resolveSibling("")).runRunbook(play.get());
-} else {
-request.values().stream().filter(value -> !value.equals(ESCALATION)).forEach(this::addExtraVariables);
-runPlaybook(file, List.of());
-}
-});
-expansion.typedSteps.lint();
+        var file = request.environment()
+                .workingDirectory()
+                .resolve(request.runbook())
+                .normalize();
+        var start = new Mapping(loaded.runbook().steps().getFirst().position(), List.of());
+        var play = loaded.runbook().play();
+        expansion.reportFailures(start, () -> {
+            if (play.isPresent()) {
+                new PlayRun(expansion, start, file.resolveSibling("")).runRunbook(play.get());
+            } else {
+                request.values().stream()
+                        .filter(value -> !value.equals(ESCALATION))
+                        .forEach(this::addExtraVariables);
+                runPlaybook(file, List.of());
+            }
+        });
+        expansion.typedSteps.lint();
         if (!expansion.hasSelectedHosts()
                 && !expansion.mayUseAnyHost
                 && expansion.writer.countSteps() == 0
@@ -54,7 +59,6 @@ expansion.typedSteps.lint();
                     "check `hosts`, the inventory and --limit"));
         }
     }
-
 
     private void addExtraVariables(RunbookLoadRequest.InputArgument argument) {
         var text = argument.text().strip();

@@ -27,7 +27,10 @@ final class Refusals {
     /** Returns whether Ansible would fail too. Nothing can ignore or rescue any other error, because it is our limit. */
     static boolean isTaskFailure(JinjaException error) {
         if (error.problem().isPresent()) {
-            return error.problem().get().code().matches("file-missing|unknown-variable|expression-failed|template-failed");
+            return error.problem()
+                    .get()
+                    .code()
+                    .matches("file-missing|unknown-variable|expression-failed|template-failed");
         }
         return error.kind() == JinjaException.Kind.UNDEFINED || error.kind() == JinjaException.Kind.INVALID;
     }

@@ -127,7 +127,7 @@ final class Stages {
             return;
         }
         expansion.typedSteps.lintBeforeStage();
-if (!isForecast() && hasNewErrors()) {
+        if (!isForecast() && hasNewErrors()) {
             throw new RunFailedException();
         }
         expansion.files.recordStage(writer.listPendingControllerPaths());

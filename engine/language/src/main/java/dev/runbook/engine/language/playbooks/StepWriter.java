@@ -54,42 +54,41 @@ final class StepWriter {
     private int nextIndex;
 
     private HostPattern hosts = HostPattern.all();
-private List<StepBlock> blocks = List.of();
+    private List<StepBlock> blocks = List.of();
 
-/** The step of a runbook to which the current task belongs. */
-private Optional<Step> source = Optional.empty();
+    /** The step of a runbook to which the current task belongs. */
+    private Optional<Step> source = Optional.empty();
 
-/** The definition of the current task, if that is a typed step. */
-private Optional<Step> typed = Optional.empty();
+    /** The definition of the current task, if that is a typed step. */
+    private Optional<Step> typed = Optional.empty();
 
-private boolean runsOnce;
+    private boolean runsOnce;
 
     StepWriter(int nextIndex) {
-        
+
         this.nextIndex = nextIndex;
     }
 
-HostPattern hosts() {
-return hosts;
-}
+    HostPattern hosts() {
+        return hosts;
+    }
 
-void setHosts(HostPattern pattern) {
-hosts = pattern;
-}
+    void setHosts(HostPattern pattern) {
+        hosts = pattern;
+    }
 
-/** Makes the following steps belong to a task. */
-void beginTask(Task task, Optional<Step> definition, boolean hasRunOnce) {
-source = task.source().map(RunbookPlay.Single::step);
-typed = definition;
-runsOnce = hasRunOnce && definition.isPresent();
-}
+    /** Makes the following steps belong to a task. */
+    void beginTask(Task task, Optional<Step> definition, boolean hasRunOnce) {
+        source = task.source().map(RunbookPlay.Single::step);
+        typed = definition;
+        runsOnce = hasRunOnce && definition.isPresent();
+    }
 
     /** Makes the following steps run on the given hosts, as one batch of a rolling update if {@code batchSize} is present. */
     void beginBatch(HostPattern hosts, OptionalInt batchSize, SourcePosition position) {
         this.hosts = hosts;
-blocks = batchSize.isPresent() ? List.of(new StepBlock(nextIndex++, hosts, batchSize, position)) : List.of();
+        blocks = batchSize.isPresent() ? List.of(new StepBlock(nextIndex++, hosts, batchSize, position)) : List.of();
     }
-
 
     void add(Entry entry) {
         entries.computeIfAbsent(entry.part().host, _ -> new ArrayList<>()).add(entry);
@@ -113,8 +112,16 @@ blocks = batchSize.isPresent() ? List.of(new StepBlock(nextIndex++, hosts, batch
                 }
             }
             entries.values().removeIf(List::isEmpty);
-            StepInvocation<?> call = typed.isPresent() && typed.get().call().type().equals(first.kind().type()) ? typed.get().call().withHostParameters(parameters) : StepInvocation.ofValues(first.kind().type(), parameters, first.key());
-var step = createStep(nextIndex++, first.name(), first.kind(), Optional.of(new StepWhenCondition.TaskCondition(tasks)), call);
+            StepInvocation<?> call = typed.isPresent()
+                            && typed.get().call().type().equals(first.kind().type())
+                    ? typed.get().call().withHostParameters(parameters)
+                    : StepInvocation.ofValues(first.kind().type(), parameters, first.key());
+            var step = createStep(
+                    nextIndex++,
+                    first.name(),
+                    first.kind(),
+                    Optional.of(new StepWhenCondition.TaskCondition(tasks)),
+                    call);
             parts.forEach(part -> part.assignTo(step.index()));
             steps.add(new Written(step, parts, first.kind().isJudged(), effects));
         }
@@ -168,16 +175,31 @@ var step = createStep(nextIndex++, first.name(), first.kind(), Optional.of(new S
         return steps.stream().flatMap(step -> step.effects().stream());
     }
 
-/** Creates a step with the hosts and the settings of the current task. */
-Step createStep(int index, String name, Kind kind, Optional<StepWhenCondition> when, StepInvocation<?> call) {
-var onFailure = Step.FailurePolicy.ROLLBACK;
-var suppressions = new LinkedHashSet<LintRuleSuppression>();
-for (var step : Stream.concat(source.stream(), typed.stream()).toList()) {
-suppressions.addAll(step.suppressions());
-if (step.onFailure() != Step.FailurePolicy.ROLLBACK) {
-onFailure = step.onFailure();
-}
-}
-return new Step(index, name, typed.flatMap(Step::id), hosts, kind.delegate().flatMap(new HostPatternParser(_ -> {})::parseArgument), when, kind.timeout(), runsOnce, typed.filter(Step::ifPresent).isPresent(), Set.of("always"), onFailure, List.copyOf(suppressions), call, blocks, typed.map(Step::position).orElse(call.position()));
-}
+    /** Creates a step with the hosts and the settings of the current task. */
+    Step createStep(int index, String name, Kind kind, Optional<StepWhenCondition> when, StepInvocation<?> call) {
+        var onFailure = Step.FailurePolicy.ROLLBACK;
+        var suppressions = new LinkedHashSet<LintRuleSuppression>();
+        for (var step : Stream.concat(source.stream(), typed.stream()).toList()) {
+            suppressions.addAll(step.suppressions());
+            if (step.onFailure() != Step.FailurePolicy.ROLLBACK) {
+                onFailure = step.onFailure();
+            }
+        }
+        return new Step(
+                index,
+                name,
+                typed.flatMap(Step::id),
+                hosts,
+                kind.delegate().flatMap(new HostPatternParser(_ -> {})::parseArgument),
+                when,
+                kind.timeout(),
+                runsOnce,
+                typed.filter(Step::ifPresent).isPresent(),
+                Set.of("always"),
+                onFailure,
+                List.copyOf(suppressions),
+                call,
+                blocks,
+                typed.map(Step::position).orElse(call.position()));
+    }
 }

@@ -1,13 +1,13 @@
 package dev.runbook.engine.language.playbooks;
 
-import dev.runbook.engine.language.RunbookPlay;
-import dev.runbook.engine.language.TaskSyntax;
-import dev.runbook.engine.language.StepWhenCondition;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
+import dev.runbook.engine.language.RunbookPlay;
+import dev.runbook.engine.language.StepWhenCondition;
+import dev.runbook.engine.language.TaskSyntax;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,8 +27,12 @@ import java.util.stream.Stream;
  * @param parameters the variables of the dynamic includes around it, as YAML or as evaluated values
  * @param source the step of a runbook that this task is, or that has included this task
  */
-record Task(Mapping own, List<Mapping> parents, List<Role> roles, Map<String, Object> parameters, Optional<RunbookPlay.Single> source) {
-    
+record Task(
+        Mapping own,
+        List<Mapping> parents,
+        List<Role> roles,
+        Map<String, Object> parameters,
+        Optional<RunbookPlay.Single> source) {
 
     static Task ofPlay(Mapping play) {
         return new Task(without(play, "vars"), List.of(), List.of(), Map.of(), Optional.empty());
@@ -95,29 +99,32 @@ record Task(Mapping own, List<Mapping> parents, List<Role> roles, Map<String, Ob
     }
 
     Task withSource(RunbookPlay.Single step) {
-return new Task(own, parents, roles, parameters, Optional.of(step));
-}
+        return new Task(own, parents, roles, parameters, Optional.of(step));
+    }
 
-/** Returns the step of a runbook that this task is. Returns empty for a task of a playbook or an included file. */
-Optional<RunbookPlay.Single> findOwnSource() {
-return source.filter(step -> step.keys().position().equals(own.position()));
-}
+    /** Returns the step of a runbook that this task is. Returns empty for a task of a playbook or an included file. */
+    Optional<RunbookPlay.Single> findOwnSource() {
+        return source.filter(step -> step.keys().position().equals(own.position()));
+    }
 
-/** Returns one of the task's conditions with the names of the place in a runbook where it is written. */
-Optional<StepWhenCondition> findRunbookCondition(YamlValue written) {
-for (var part : source.flatMap(step -> step.step().when()).map(StepWhenCondition::listParts).orElse(List.of())) {
-if (part instanceof StepWhenCondition.ExpressionCondition condition && condition.expression().position().equals(written.position())) {
-return Optional.of(part);
-}
-}
-return Optional.empty();
-}
+    /** Returns one of the task's conditions with the names of the place in a runbook where it is written. */
+    Optional<StepWhenCondition> findRunbookCondition(YamlValue written) {
+        for (var part : source.flatMap(step -> step.step().when())
+                .map(StepWhenCondition::listParts)
+                .orElse(List.of())) {
+            if (part instanceof StepWhenCondition.ExpressionCondition condition
+                    && condition.expression().position().equals(written.position())) {
+                return Optional.of(part);
+            }
+        }
+        return Optional.empty();
+    }
 
-private static boolean isKeyword(String key) {
-return TaskSyntax.KEYWORDS.contains(key) || TaskSyntax.TYPED_STEP_KEYS.contains(key) || key.startsWith("with_");
-}
+    private static boolean isKeyword(String key) {
+        return TaskSyntax.KEYWORDS.contains(key) || TaskSyntax.TYPED_STEP_KEYS.contains(key) || key.startsWith("with_");
+    }
 
-Task withKeys(Mapping keys) {
+    Task withKeys(Mapping keys) {
         return new Task(keys, parents, roles, parameters, source);
     }
 
@@ -138,10 +145,8 @@ Task withKeys(Mapping keys) {
 
     /** Returns the entry that names the module. */
     MappingEntry getCall() {
-        var calls = own.entries().stream()
-                .filter(entry ->
-                        !isKeyword(entry.name()))
-                .toList();
+        var calls =
+                own.entries().stream().filter(entry -> !isKeyword(entry.name())).toList();
         if (calls.size() != 1) {
             throw Refusals.create(
                             "multiple-step-types",

@@ -39,8 +39,6 @@ record TaskEvaluator(TaskScope scope) {
             "port", "",
             "connection", "");
 
-    
-
     private static final int DEFAULT_RETRIES = 3;
     private static final Duration DEFAULT_DELAY = Duration.ofSeconds(5);
 
@@ -148,10 +146,10 @@ record TaskEvaluator(TaskScope scope) {
     }
 
     private Outcome evaluateModule(String module) {
-var typed = scope.expansion.typedSteps.find(scope.task);
-if (typed.isPresent()) {
-return new TypedTask(scope, typed.get()).evaluate();
-}
+        var typed = scope.expansion.typedSteps.find(scope.task);
+        if (typed.isPresent()) {
+            return new TypedTask(scope, typed.get()).evaluate();
+        }
         switch (module) {
             case "set_fact" -> {
                 return setFacts();
@@ -192,7 +190,7 @@ return new TypedTask(scope, typed.get()).evaluate();
 
     private JinjaException refuseModule(String module) {
         var known = TaskSyntax.listModules(scope.expansion.catalog);
-known.addAll(scope.expansion.catalog.names());
+        known.addAll(scope.expansion.catalog.names());
         return Refusals.unsupported(
                 "the module " + module,
                 SpellingSuggester.findMostSimilarName(module, known)
@@ -323,13 +321,18 @@ known.addAll(scope.expansion.catalog.names());
 
     static Optional<Duration> findTimeout(TaskScope scope) {
         var ofRunbook = scope.task.source().flatMap(source -> source.step().timeout());
-if (ofRunbook.isPresent() && scope.task.findInherited("timeout").isEmpty()) {
-return ofRunbook;
-}
-if (scope.expansion.typedSteps.find(scope.task).isPresent()) {
-return scope.findKeyword("timeout").map(Values::toText).flatMap(Durations::parse).or(() -> findNumber(scope, "timeout").filter(seconds -> seconds > 0).map(Duration::ofSeconds));
-}
-// A module that waits has its own argument for the limit.
+        if (ofRunbook.isPresent() && scope.task.findInherited("timeout").isEmpty()) {
+            return ofRunbook;
+        }
+        if (scope.expansion.typedSteps.find(scope.task).isPresent()) {
+            return scope.findKeyword("timeout")
+                    .map(Values::toText)
+                    .flatMap(Durations::parse)
+                    .or(() -> findNumber(scope, "timeout")
+                            .filter(seconds -> seconds > 0)
+                            .map(Duration::ofSeconds));
+        }
+        // A module that waits has its own argument for the limit.
         var argument = Optional.of(scope.task.getModule())
                 .filter(Set.of("wait_for", "reboot")::contains)
                 .map(module -> Optional.ofNullable(
@@ -365,7 +368,10 @@ return scope.findKeyword("timeout").map(Values::toText).flatMap(Durations::parse
 
     static Map<String, SecretText> readEnvironment(TaskScope scope) {
         var environment = new HashMap<String, SecretText>();
-scope.task.source().ifPresent(step -> environment.putAll(step.environment().evaluate(scope.toExpressionScope(), scope.expansion.files.environment, scope, scope::fail)));
+        scope.task
+                .source()
+                .ifPresent(step -> environment.putAll(step.environment()
+                        .evaluate(scope.toExpressionScope(), scope.expansion.files.environment, scope, scope::fail)));
         for (var written : scope.task.listInherited("environment")) {
             var own = scope.with(Map.of());
             var value = own.evaluateNow(written).orElse(Map.of());

@@ -83,8 +83,11 @@ final class TaskResults {
             }
         } else {
             fields.put("changed", step.status() == StepResult.Status.CHANGED);
-            boolean isRequest = outcome instanceof Outcome.Change change && change.type().name().equals("uri");
-step.command().map(isRequest ? StepModules::describeResponse : TaskResults::describeOutput).ifPresent(fields::putAll);
+            boolean isRequest = outcome instanceof Outcome.Change change
+                    && change.type().name().equals("uri");
+            step.command()
+                    .map(isRequest ? StepModules::describeResponse : TaskResults::describeOutput)
+                    .ifPresent(fields::putAll);
         }
         return hasFailed ? createFailure(fields) : createPartial(fields);
     }
@@ -95,7 +98,8 @@ step.command().map(isRequest ? StepModules::describeResponse : TaskResults::desc
         if (outcome instanceof Outcome.Command command && command.purpose() == Outcome.Purpose.PROGRAM) {
             shape.put(LazyMap.UNAVAILABLE_KEYS, UNAVAILABLE_COMMAND_FIELDS);
         } else if (outcome instanceof Outcome.Change change
-                && change.type().outputs().isEmpty() && !change.type().name().matches("command|uri")) {
+                && change.type().outputs().isEmpty()
+                && !change.type().name().matches("command|uri")) {
             shape.putAll(createPartial(Map.of("stdout", "", "stdout_lines", "", "stderr", "", "stderr_lines", "")));
         }
         Function<Object, Object> fields = key -> {

@@ -1,8 +1,5 @@
 package dev.runbook.engine.language.playbooks;
 
-import dev.runbook.engine.language.expression.ParameterBindingResult;
-import dev.runbook.engine.language.bind.PrivateValues;
-import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
@@ -15,7 +12,10 @@ import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.Concealment;
+import dev.runbook.engine.language.bind.PrivateValues;
 import dev.runbook.engine.language.expression.ExpressionErrors;
+import dev.runbook.engine.language.expression.ExpressionScope;
+import dev.runbook.engine.language.expression.ParameterBindingResult;
 import dev.runbook.engine.language.inventory.HostVariables;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.util.ArrayList;
@@ -123,12 +123,14 @@ final class TaskScope implements PrivateValues {
         return expansion.privateReads > earlierPrivateReads;
     }
 
-    @Override public int countPrivateReads() {
-return expansion.privateReads;
-}
+    @Override
+    public int countPrivateReads() {
+        return expansion.privateReads;
+    }
 
-/** Replaces the literal parts of a text by named secrets, if the text may derive from a private variable. */
-    @Override public SecretText protect(SecretText text) {
+    /** Replaces the literal parts of a text by named secrets, if the text may derive from a private variable. */
+    @Override
+    public SecretText protect(SecretText text) {
         if (!hasReadPrivateValue()) {
             return text;
         }
@@ -166,7 +168,9 @@ return expansion.privateReads;
     private Optional<Object> find(String name) {
         return findSpecial(name)
                 .or(() -> findIn(upper, name))
-                .or(() -> task.source().flatMap(step -> step.names().findValue(name, toExpressionScope(), task.own().position())))
+                .or(() -> task.source()
+                        .flatMap(step -> step.names()
+                                .findValue(name, toExpressionScope(), task.own().position())))
                 .or(() -> findFact(name))
                 .or(() -> state.host.vars().containsKey(name)
                         ? Optional.empty()
@@ -174,34 +178,45 @@ return expansion.privateReads;
     }
 
     /** Returns the variables for an expression that the loader has checked. Such an expression has the runbook's names itself. */
-ExpressionScope toExpressionScope() {
-return new ExpressionScope(state.host, expansion.loaded.inputs(), Map.of(), expansion.run.id(), name -> {
-if (name.startsWith("steps.")) {
-return expansion.typedSteps.findOutput(name, state.name());
-}
-if (name.equals("omit")) {
-return Optional.of(JinjaValue.None.NONE);
-}
-boolean isDeclared = task.source().flatMap(step -> step.names().findVariable(name)).isPresent();
-return isDeclared ? findIn(upper, name) : find(name);
-});
-}
+    ExpressionScope toExpressionScope() {
+        return new ExpressionScope(state.host, expansion.loaded.inputs(), Map.of(), expansion.run.id(), name -> {
+            if (name.startsWith("steps.")) {
+                return expansion.typedSteps.findOutput(name, state.name());
+            }
+            if (name.equals("omit")) {
+                return Optional.of(JinjaValue.None.NONE);
+            }
+            boolean isDeclared = task.source()
+                    .flatMap(step -> step.names().findVariable(name))
+                    .isPresent();
+            return isDeclared ? findIn(upper, name) : find(name);
+        });
+    }
 
-/** Throws the problem of an expression that the loader has checked. The report of the task names the host. */
-void fail(Problem problem) {
-var failure = JinjaException.of(JinjaException.Kind.INVALID, problem.withSummary(problem.summary().replaceFirst("^on host " + Pattern.quote(state.name()) + "[:,] ", "")));
-throw problem.where() instanceof Problem.ProblemLocation.FileLocation(var position) ? failure.at(position) : failure;
-}
+    /** Throws the problem of an expression that the loader has checked. The report of the task names the host. */
+    void fail(Problem problem) {
+        var failure = JinjaException.of(
+                JinjaException.Kind.INVALID,
+                problem.withSummary(
+                        problem.summary().replaceFirst("^on host " + Pattern.quote(state.name()) + "[:,] ", "")));
+        throw problem.where() instanceof Problem.ProblemLocation.FileLocation(var position)
+                ? failure.at(position)
+                : failure;
+    }
 
-/** Returns {@code inputs}, {@code run} or {@code steps}. A playbook has only the outputs of its typed steps. */
-private Optional<Object> findNamespace(String name) {
-if (task.source().isEmpty() && !name.equals("steps")) {
-return Optional.empty();
-}
-return expansion.typedSteps.reader.listNames(task.source()).findNamespace(name, toExpressionScope(), task.own().position());
-}
+    /** Returns {@code inputs}, {@code run} or {@code steps}. A playbook has only the outputs of its typed steps. */
+    private Optional<Object> findNamespace(String name) {
+        if (task.source().isEmpty() && !name.equals("steps")) {
+            return Optional.empty();
+        }
+        return expansion
+                .typedSteps
+                .reader
+                .listNames(task.source())
+                .findNamespace(name, toExpressionScope(), task.own().position());
+    }
 
-private Optional<Object> findIn(List<Map<String, Object>> layers, String name) {
+    private Optional<Object> findIn(List<Map<String, Object>> layers, String name) {
         return findWritten(layers, name).map(this::read);
     }
 
@@ -344,7 +359,7 @@ private Optional<Object> findIn(List<Map<String, Object>> layers, String name) {
         return Optional.ofNullable(
                 switch (name) {
                     case "inputs", "run", "steps" -> findNamespace(name).orElse(null);
-case "lookup", "query", "q" -> new Lookups(this).createFunction(!name.equals("lookup"));
+                    case "lookup", "query", "q" -> new Lookups(this).createFunction(!name.equals("lookup"));
                     case "ansible_failed_task", "ansible_failed_result" -> orUndefined(name, Optional.empty());
                     case "ansible_managed" -> expansion.files.findSetting(name).orElse("Ansible managed");
                     case "ansible_connection" -> state.host.isImplicitLocalhost() ? "local" : "ssh";
@@ -485,14 +500,14 @@ case "lookup", "query", "q" -> new Lookups(this).createFunction(!name.equals("lo
             return true;
         }
         var checked = task.findRunbookCondition(scalar);
-if (checked.isPresent()) {
-var result = checked.get().evaluate(toExpressionScope());
-if (result instanceof ParameterBindingResult.BindFailure<Boolean>(var causes)) {
-fail(causes.getFirst());
-}
-return result.equals(new ParameterBindingResult.BoundValue<>(true));
-}
-var value = JinjaTemplate.parseCondition(scalar).evaluate(this::lookUp);
+        if (checked.isPresent()) {
+            var result = checked.get().evaluate(toExpressionScope());
+            if (result instanceof ParameterBindingResult.BindFailure<Boolean>(var causes)) {
+                fail(causes.getFirst());
+            }
+            return result.equals(new ParameterBindingResult.BoundValue<>(true));
+        }
+        var value = JinjaTemplate.parseCondition(scalar).evaluate(this::lookUp);
         if (!(value instanceof Boolean)) {
             var problem = ExpressionErrors.createNotBooleanProblem(
                     scalar.position(), "the condition does not evaluate to true or false");

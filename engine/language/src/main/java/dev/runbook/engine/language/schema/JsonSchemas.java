@@ -1,10 +1,9 @@
 package dev.runbook.engine.language.schema;
 
-import dev.runbook.engine.language.TaskSyntax;
-import java.util.TreeSet;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.engine.formats.text.Durations;
 import dev.runbook.engine.language.RunbookKeywords;
+import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.engine.language.bind.ParameterSchema;
 import dev.runbook.engine.language.bind.ParameterSchema.MapSchema;
 import dev.runbook.engine.language.bind.ParameterSchema.OptionalSchema;
@@ -14,6 +13,7 @@ import dev.runbook.engine.language.catalog.Catalog;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import tools.jackson.core.util.DefaultIndenter;
 import tools.jackson.core.util.DefaultPrettyPrinter;
 import tools.jackson.databind.JsonNode;
@@ -46,7 +46,7 @@ public final class JsonSchemas {
         addStepKeys(definitions.withObject("/block/properties"), RunbookKeywords.BLOCK_KEYS);
         addStepKeys(definitions.withObject("/include/properties"), RunbookKeywords.INCLUDE_KEYS);
         addModules(definitions.withObject("/task"), catalog);
-addInputTypes(definitions.withObject("/input"));
+        addInputTypes(definitions.withObject("/input"));
         for (var type : catalog.types()) {
             var name = "step-" + type.name();
             definitions.set(
@@ -74,28 +74,28 @@ addInputTypes(definitions.withObject("/input"));
     }
 
     /** Lets a task have Ansible's keywords, and requires a module in a form that is not a typed step. */
-private static void addModules(ObjectNode task, Catalog catalog) {
-var properties = task.withObject("/properties");
-addStepKeys(properties, RunbookKeywords.MODULE_KEYS);
-addStepKeys(properties, RunbookKeywords.TASK_KEYS);
-properties.putObject("timeout");
-new TreeSet<>(TaskSyntax.KEYWORDS).forEach(key -> properties.putIfAbsent(key, YAML.createObjectNode()));
-var modules = TaskSyntax.listModules(catalog);
-var pattern = "^(" + TaskSyntax.COLLECTION + ")?(" + String.join("|", modules) + ")$";
-task.withObject("/patternProperties").putObject(pattern);
-task.withObject("/not/propertyNames/not").put("pattern", pattern);
-for (var module : modules) {
-if (catalog.find(module).isPresent()) {
-var forms = properties.putObject(module).putArray("anyOf");
-forms.add(createTypeSchema("string").put("pattern", module.equals("command") ? "" : "^\\w+="));
-for (var argument : TaskSyntax.MODULE_ARGUMENTS.getOrDefault(module, List.of())) {
-forms.addObject().put("type", "object").putArray("required").add(argument);
-}
-}
-}
-}
+    private static void addModules(ObjectNode task, Catalog catalog) {
+        var properties = task.withObject("/properties");
+        addStepKeys(properties, RunbookKeywords.MODULE_KEYS);
+        addStepKeys(properties, RunbookKeywords.TASK_KEYS);
+        properties.putObject("timeout");
+        new TreeSet<>(TaskSyntax.KEYWORDS).forEach(key -> properties.putIfAbsent(key, YAML.createObjectNode()));
+        var modules = TaskSyntax.listModules(catalog);
+        var pattern = "^(" + TaskSyntax.COLLECTION + ")?(" + String.join("|", modules) + ")$";
+        task.withObject("/patternProperties").putObject(pattern);
+        task.withObject("/not/propertyNames/not").put("pattern", pattern);
+        for (var module : modules) {
+            if (catalog.find(module).isPresent()) {
+                var forms = properties.putObject(module).putArray("anyOf");
+                forms.add(createTypeSchema("string").put("pattern", module.equals("command") ? "" : "^\\w+="));
+                for (var argument : TaskSyntax.MODULE_ARGUMENTS.getOrDefault(module, List.of())) {
+                    forms.addObject().put("type", "object").putArray("required").add(argument);
+                }
+            }
+        }
+    }
 
-/** Adds the runbook input types to the JSON Schema, each with a constraint on its default value. */
+    /** Adds the runbook input types to the JSON Schema, each with a constraint on its default value. */
     private static void addInputTypes(ObjectNode input) {
         new TreeMap<>(RunbookKeywords.INPUT_TYPES).forEach((name, type) -> {
             input.withArray("/anyOf/0/enum").add(name);
@@ -132,9 +132,8 @@ forms.addObject().put("type", "object").putArray("required").add(argument);
                         .put("maximum", isInt ? Integer.MAX_VALUE : Long.MAX_VALUE);
             case ParameterSchema.DurationSchema() -> createSchemaReference("duration");
             case ParameterSchema.PathSchema _ -> createSchemaReference("path");
-            case ParameterSchema.SecretSchema _,
-                    ParameterSchema.SecretTextSchema _,
-                    ParameterSchema.MessageSchema _ -> createTypeSchema("string", "number", "boolean");
+            case ParameterSchema.SecretSchema _, ParameterSchema.SecretTextSchema _, ParameterSchema.MessageSchema _ ->
+                createTypeSchema("string", "number", "boolean");
             case ParameterSchema.EnumSchema(var names) ->
                 YAML.createObjectNode().set("enum", YAML.valueToTree(names.keySet()));
             case ParameterSchema.ConditionSchema() -> createTypeSchema("string", "boolean");

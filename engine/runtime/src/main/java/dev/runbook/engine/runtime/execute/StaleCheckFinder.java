@@ -33,7 +33,7 @@ final class StaleCheckFinder {
         }
         var stale = new ArrayList<RunPlan.Step>();
         boolean hasChangedFiles = false;
-        boolean hasAssertion = false;
+
         for (var step : plan.steps().reversed()) {
             var actions = listNormalActions(step);
             var started = state.steps().get(step.index());
@@ -50,11 +50,8 @@ final class StaleCheckFinder {
             } else if (isFinished
                     && isCheckStep(step, actions)
                     && (!hasChangedFiles || step.roles().contains(StepExecutionRole.VERIFIES_CLUSTER))
-                    // A result that no earlier assertion reads is a measurement for later steps, and must not change.
-                    && (hasAssertion || actions.stream().noneMatch(StaleCheckFinder::storesResult))) {
-                hasAssertion |= actions.stream()
-                        .anyMatch(each -> each.hasEffect(Effect.ReadsCommandResults.class)
-                                && !each.hasEffect(Effect.RunsCommand.class));
+                    // Later stages rest on a registered result, so it must not change.
+                    && actions.stream().noneMatch(StaleCheckFinder::storesResult)) {
                 stale.addFirst(step);
             }
         }

@@ -12,8 +12,6 @@ import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.model.RunTimeExpression;
-import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +34,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
         implements PluginAction {
     /** Replaces a final action of the controller in the plan that a host stores. */
     static final Action OMITTED_FINALLY_ACTION = new ControllerEvaluatedAction.PrintMessage(
-            RunTimeText.of("omitted, because only the machine that started the run has this step"));
+            "omitted, because only the machine that started the run has this step");
 
     /** A property of the original action. */
     public enum Trait {
@@ -160,9 +158,7 @@ public record WithheldAction(ActionExecutionPhase direction, List<Trait> traits,
     @Override
     public List<Effect> effects() {
         if (traits.contains(Trait.COMMAND_WITHOUT_UNDO)) {
-            return List.of(new Effect.HasNoUndo(
-                    traits.contains(Trait.CAN_STOP_ROLLBACK) ? Optional.empty() : Optional.of(RunTimeExpression.FALSE),
-                    Optional.empty()));
+            return List.of(new Effect.HasNoUndo(traits.contains(Trait.CAN_STOP_ROLLBACK)));
         }
         return traits.contains(Trait.REBOOTS_HOST) ? List.of(new Effect.RebootsHost()) : List.of();
     }

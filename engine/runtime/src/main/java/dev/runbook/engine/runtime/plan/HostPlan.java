@@ -24,7 +24,6 @@ public record HostPlan(
             new HostPlan(List.of(), List.of("skipped: the `when` condition is false on this host"), List.of());
 
     /** The plan for a handler on a host that has not notified it. */
-
     public HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs) {
         this(actions, notes, diffs, Optional.empty());
     }

@@ -106,9 +106,10 @@ public final class Planner {
             ControllerFileAccess files,
             StageContext stage) {
         if (loaded.runbook().hasAnsibleContent()) {
-throw new IllegalArgumentException("the interpreter must turn the tasks of " + loaded.runbook().file() + " into steps first");
-}
-this.stage = stage;
+            throw new IllegalArgumentException(
+                    "the interpreter must turn the tasks of " + loaded.runbook().file() + " into steps first");
+        }
+        this.stage = stage;
         this.concealer = new ContentConcealer(stage.earlier().privateFiles());
         earlierEffects.addAll(stage.earlier().flags());
         this.loaded = loaded;
@@ -197,7 +198,12 @@ this.stage = stage;
                 applyRules(step, part, nodes);
                 steps.add(part);
                 recordPlacements(step, part, scopes);
-                if (part.canStopRollback() && step.call().resolvePreconditionsAndEffects(loaded.inputs()).nature() != StepConditions.StepCategory.IRREVERSIBLE && step.when().orElse(null) instanceof StepWhenCondition.TaskCondition) {
+                if (part.canStopRollback()
+                        && step.call()
+                                        .resolvePreconditionsAndEffects(loaded.inputs())
+                                        .nature()
+                                != StepConditions.StepCategory.IRREVERSIBLE
+                        && step.when().orElse(null) instanceof StepWhenCondition.TaskCondition) {
                     tasksWithoutUndo.add((part.index() + 1) + " (" + part.name() + ")");
                 }
                 triggers.recordChanges(step, part, scopes, nodes, currentFailures.keySet());
@@ -294,10 +300,11 @@ this.stage = stage;
                 && step.onFailure() != Step.FailurePolicy.CONTINUE
                 && planned.actionsByHost().values().stream()
                         .flatMap(List::stream)
-                        .noneMatch(action -> action.hasEffect(Effect.ReadsCommandResults.class)
-                                || action.streamEffects(Effect.ReceivesFile.class)
-                                        .anyMatch(file -> file.sourceHost().isPresent()))
-                && planned.hosts().values().stream().allMatch(plan -> plan.triggers().isEmpty()) && !stage.judgedSteps().contains(step.index())
+                        .noneMatch(action -> action.streamEffects(Effect.ReceivesFile.class)
+                                .anyMatch(file -> file.sourceHost().isPresent()))
+                && planned.hosts().values().stream()
+                        .allMatch(plan -> plan.triggers().isEmpty())
+                && !stage.judgedSteps().contains(step.index())
                 && !step.runOnce();
     }
 
@@ -365,15 +372,13 @@ this.stage = stage;
                 .toList();
     }
 
-
-
     /** Plans a step, and fills {@code scopes} with the scope in which each executing host was planned. */
     private PlannedStep planStep(ScheduledStep scheduled, int index, Map<String, ExpressionScope> scopes) {
         var step = scheduled.step();
         var plans = new LinkedHashMap<String, HostPlan>();
         boolean commits = false;
         questions.clear();
-        
+
         for (var host : scheduled.hosts()) {
             var target = scheduled.findTargetHost(host).name();
             if (!facts.hosts().containsKey(target)) {
@@ -384,7 +389,7 @@ this.stage = stage;
                         "delegate the step to another host")));
                 continue;
             }
-            
+
             var scope = new ExpressionScope(host, loaded.inputs(), collectStepOutputsForHost(host.name()), run.id());
             switch (step.when()
                     .map(condition -> condition.evaluate(scope))
@@ -409,7 +414,7 @@ this.stage = stage;
         var names = List.copyOf(scopes.keySet());
         for (var each : scopes.entrySet()) {
             commits |= planIfTriggered(step, index, names, each.getKey(), each.getValue(), plans);
-            
+
             ControllerActionValidator.checkActionsAllowedOnController(
                             step,
                             scheduled.findTargetHost(each.getValue().host()),
@@ -453,10 +458,11 @@ this.stage = stage;
             case TriggerPlanner.Decision.Skipped(var note) ->
                 plans.put(host, new HostPlan(List.of(), List.of(note), List.of()));
             case TriggerPlanner.Decision.Runs(var note) -> {
-boolean commits = planOnHost(step, index, names, host, scope, plans);
-plans.computeIfPresent(host, (_, plan) -> note.isEmpty() || plan.actions().isEmpty() ? plan : plan.withNote(note));
-return commits;
-}
+                boolean commits = planOnHost(step, index, names, host, scope, plans);
+                plans.computeIfPresent(
+                        host, (_, plan) -> note.isEmpty() || plan.actions().isEmpty() ? plan : plan.withNote(note));
+                return commits;
+            }
             case TriggerPlanner.Decision.Open(var causes, var note) -> {
                 // The trigger may be what keeps the step from failing, so the host decides. Later steps cannot rely on
                 // the step, and their diffs start from the state before it.
@@ -497,10 +503,13 @@ return commits;
         var concealment =
                 TriggerPlanner.findTask(step, scope).map(HostTask::concealment).orElse(Concealment.NONE);
         var plan = bindParametersAndPlanStep(step.call(), scope, context, rules);
-if (plan instanceof StepPlan.PlannedActions planned && TriggerPlanner.findTask(step, scope).filter(HostTask::needsOutput).isPresent()) {
-plan = planned.withStoredResult("result-step-" + step.index());
-}
-return switch (plan) {
+        if (plan instanceof StepPlan.PlannedActions planned
+                && TriggerPlanner.findTask(step, scope)
+                        .filter(HostTask::needsOutput)
+                        .isPresent()) {
+            plan = planned.withStoredResult("result-step-" + step.index());
+        }
+        return switch (plan) {
             case StepPlan.PlanningFailure(var causes)
             when causes.size() == 1 && causes.getFirst().code().equals(StepPlan.PlanningFailure.COMPONENT_MISSING) -> {
                 var missing = causes.getFirst();

@@ -1,6 +1,5 @@
 package dev.runbook.engine.runtime.plan;
 
-import java.util.LinkedHashSet;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.StepWhenCondition;
@@ -9,6 +8,7 @@ import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.playbooks.StepResult;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +24,7 @@ final class TriggerPlanner {
     /** What the plan knows about a task on one host. */
     sealed interface Decision {
         /** The step runs. {@code note} names the changes that trigger it, if it has triggers. */
-record Runs(String note) implements Decision {}
+        record Runs(String note) implements Decision {}
 
         record Skipped(String note) implements Decision {}
 
@@ -72,13 +72,13 @@ record Runs(String note) implements Decision {}
             var change = changes.get(new StepResult.Key(cause.step(), cause.host()));
             if (change != null) {
                 if (change.isCertain()) {
-certain.add(cause.task());
-}
+                    certain.add(cause.task());
+                }
                 triggers.add(change.step());
             }
         }
         boolean isTriggered = task.triggers().isEmpty() || !certain.isEmpty();
-var condition = task.triggers().stream()
+        var condition = task.triggers().stream()
                 .map(HostTask.Cause::task)
                 .distinct()
                 .collect(Collectors.joining(" or ", "runs only if ", " changes something"));
@@ -88,6 +88,8 @@ var condition = task.triggers().stream()
         if (task.uncertainty().isPresent()) {
             return new Decision.Open(Optional.empty(), task.uncertainty().get());
         }
-        return isTriggered ? new Decision.Runs(certain.isEmpty() ? "" : "triggered by " + String.join(" and ", certain)) : new Decision.Open(Optional.of(triggers), condition);
+        return isTriggered
+                ? new Decision.Runs(certain.isEmpty() ? "" : "triggered by " + String.join(" and ", certain))
+                : new Decision.Open(Optional.of(triggers), condition);
     }
 }

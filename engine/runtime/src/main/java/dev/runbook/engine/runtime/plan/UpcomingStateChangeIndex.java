@@ -1,9 +1,9 @@
 package dev.runbook.engine.runtime.plan;
 
-import dev.runbook.engine.language.StepWhenCondition;
-import dev.runbook.engine.language.Step;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.Step;
+import dev.runbook.engine.language.StepWhenCondition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,14 +22,15 @@ record UpcomingStateChangeIndex(List<Map<String, Set<HostStateFlag>>> afterStep)
         Map<String, Set<HostStateFlag>> later = Map.of();
         for (var step : loaded.selectedSteps().reversed()) {
             inReverseOrder.add(later);
-            var sets = step.call().resolvePreconditionsAndEffects(loaded.inputs()).sets();
+            var sets =
+                    step.call().resolvePreconditionsAndEffects(loaded.inputs()).sets();
             if (!sets.isEmpty()) {
                 var extended = new HashMap<>(later);
                 for (var selected : loaded.selectHostsOf(step)) {
-if (!isCertainToRun(step, selected.name())) {
-continue;
-}
-var host = loaded.findDelegateHost(step).orElse(selected);
+                    if (!isCertainToRun(step, selected.name())) {
+                        continue;
+                    }
+                    var host = loaded.findDelegateHost(step).orElse(selected);
                     var union = new HashSet<>(extended.getOrDefault(host.name(), Set.of()));
                     union.addAll(sets);
                     extended.put(host.name(), Set.copyOf(union));
@@ -41,14 +42,17 @@ var host = loaded.findDelegateHost(step).orElse(selected);
     }
 
     private static boolean isCertainToRun(Step step, String host) {
-if (step.when().orElse(null) instanceof StepWhenCondition.TaskCondition(var hosts)) {
-var task = hosts.get(host);
-return task != null && task.triggers().isEmpty() && task.uncertainty().isEmpty() && task.plannedConditions().isEmpty();
-}
-return step.when().isEmpty();
-}
+        if (step.when().orElse(null) instanceof StepWhenCondition.TaskCondition(var hosts)) {
+            var task = hosts.get(host);
+            return task != null
+                    && task.triggers().isEmpty()
+                    && task.uncertainty().isEmpty()
+                    && task.plannedConditions().isEmpty();
+        }
+        return step.when().isEmpty();
+    }
 
-/** Returns the effects that the steps after the given zero-based step index will have on a host. */
+    /** Returns the effects that the steps after the given zero-based step index will have on a host. */
     Set<HostStateFlag> effectsAfter(String host, int step) {
         return afterStep.get(step).getOrDefault(host, Set.of());
     }

@@ -62,7 +62,7 @@ final class SimulatedActionExecutor {
                 recordExecution(program, number, node.commands.run(program, origin, this::simulateSystemctl));
             case DeferredRestartAction deferred -> apply(deferred.undo(), number, partial);
             case RebootHost reboot -> reboot(reboot, number);
-            case ControllerEvaluatedAction result -> assumeAssertionHolds(result);
+            case ControllerEvaluatedAction _ -> createSuccessResult();
             case PluginAction plugin -> {
                 node.commands.noteEffectsOf(plugin);
                 yield plugin.simulate(node);
@@ -72,15 +72,6 @@ final class SimulatedActionExecutor {
                         "internal error: the simulator cannot execute a wait action as an action that changes the"
                                 + " host");
         };
-    }
-
-    /** Assumes that an assertion on command output holds, because commands print nothing on a simulated host. */
-    private ActionResult assumeAssertionHolds(ControllerEvaluatedAction action) {
-        if (action instanceof ControllerEvaluatedAction.AssertCondition(var condition, var _)) {
-            node.commands.recordAssumption(
-                    "cannot check `" + condition.source() + "` on a simulated host; assuming that it is true");
-        }
-        return createSuccessResult();
     }
 
     /** Reboots the simulated host, unless this action has already rebooted it (see reboot.sh). */

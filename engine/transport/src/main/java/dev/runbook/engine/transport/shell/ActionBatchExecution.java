@@ -2,7 +2,6 @@ package dev.runbook.engine.transport.shell;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
-import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.HostConnection;
@@ -10,7 +9,6 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RebootHost;
-import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
@@ -65,7 +63,7 @@ final class ActionBatchExecution {
     private final List<String> calls;
     private final RemoteShellSession shell;
     private final LocalActionExecutor controllerActions;
-    private final CommandResultEvaluator evaluation;
+
     private final Secrets secrets;
     private final UnaryOperator<String> masker;
     private final Duration grace;
@@ -86,14 +84,13 @@ final class ActionBatchExecution {
             ActionBatch batch,
             RemoteShellSession shell,
             LocalActionExecutor controllerActions,
-            CommandResultEvaluator evaluation,
             Secrets secrets,
             UnaryOperator<String> masker,
             Duration grace,
             ActionListener listener) {
         this.batch = batch;
         this.calls = BatchScriptRenderer.renderActions(batch, secrets);
-        this.evaluation = evaluation;
+
         this.secrets = secrets;
         this.masker = masker;
         this.shell = shell;
@@ -132,11 +129,10 @@ final class ActionBatchExecution {
                         sendBufferedScript();
                         recordResult(runTask(index, task));
                     }
-                    case ActionExecution.RetryingExecution(var command, var policy) ->
-                        recordResult(executeWithRetries(index, command, policy));
-                    case ActionExecution.ExpressionEvaluation(var action) -> {
+
+                    case ActionExecution.MessageExecution(var message) -> {
                         sendBufferedScript();
-                        recordResult(evaluation.execute(action, watch));
+                        recordResult(new ActionResult.SuccessResult(watch.elapsed(), Optional.of(message)));
                     }
                     case ActionExecution.ProbePollingExecution(var await, var probe) ->
                         recordResult(awaitProbe(await, probe));
@@ -190,48 +186,6 @@ final class ActionBatchExecution {
             recordResult(
                     ActionResultParser.parseActionResult(batch.actions().get(index), awaitScriptResult(index), watch));
         }
-    }
-
-    private ActionResult executeWithRetries(int index, RunCommandAction command, CommandOptions.RetryPolicy policy)
-            throws ShellDisconnectedException, PreviousBatchStillRunningException {
-        for (int attempt = 1; ; attempt++) {
-            var result = failAttemptIfRetryConditionIsUnmet(
-                    ActionResultParser.parseActionResult(command, sendAndAwait(index, calls.get(index)), watch),
-                    command,
-                    policy);
-            if (!(result instanceof ActionResult.FailedResult(var failure, var took, var _))) {
-                return result;
-            }
-            var summary = "attempt " + attempt + " of " + (policy.retries() + 1) + ": " + failure.summary();
-            if (attempt > policy.retries()) {
-                return new ActionResult.FailedResult(
-                        new OperationFailure(summary, failure.command(), failure.exitCode(), failure.stderr()), took);
-            }
-            listener.onWaiting(index, summary);
-            shell.sendScript(BatchScriptRenderer.renderRetryPause(batch, index, policy.delay()));
-            var pause = shell.awaitResult(index, Deadline.after(policy.delay().plus(grace)));
-            if (pause.status() != 0) {
-                return ActionResultParser.parseActionResult(command, pause, watch);
-            }
-        }
-    }
-
-    /** Turns a successful attempt into a failure if the attempt does not meet the {@code until} condition. */
-    private ActionResult failAttemptIfRetryConditionIsUnmet(
-            ActionResult attempt, RunCommandAction command, CommandOptions.RetryPolicy policy) {
-        return attempt instanceof ActionResult.SuccessResult success
-                ? policy.until()
-                        .flatMap(until -> success.output()
-                                .map(output -> evaluation.findUntilViolation(until, output))
-                                .orElse(Optional.of("the `until` condition cannot be evaluated, because the"
-                                        + " command's output was not received")))
-                        .map(violation -> ActionResultParser.createFailedResult(
-                                command.isConcealed()
-                                        ? "the `until` condition is not met, and `no_log` hides the result"
-                                        : violation,
-                                watch))
-                        .orElse(attempt)
-                : attempt;
     }
 
     private ActionResult uploadFile(int index, TransferAction.SendFile send)

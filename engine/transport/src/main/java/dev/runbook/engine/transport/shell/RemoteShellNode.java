@@ -155,14 +155,8 @@ public final class RemoteShellNode implements Node {
         try {
             current = ensureConnected();
             execution = new ActionBatchExecution(
-                    batch,
-                    current.shell(),
-                    controllerActions,
-                    new CommandResultEvaluator(this, current.shell(), shared, batch.run()),
-                    secrets,
-                    this::maskSecrets,
-                    settings.grace(),
-                    listener);
+                    batch, current.shell(), controllerActions, secrets, this::maskSecrets, settings.grace(), listener);
+
         } catch (NodeUnreachableException e) {
             return reportUnsentBatch(ActionResultParser.createNotSentResult(e.getMessage(), watch), listener);
         } catch (IllegalArgumentException e) {

@@ -24,8 +24,6 @@ import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.Checksum;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.RequestedFileAttributes;
-import dev.runbook.api.model.RunTimeExpression;
-import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.engine.transport.HostSideReplacement;
 import dev.runbook.etcd.backup.actions.BackUpFiles;
@@ -229,10 +227,7 @@ public final class ScriptExamples {
                 new FileAction.SetFileAttributes(
                         "/var/lib/etcd", PathAttributes.PRIVATE_DIRECTORY, Optional.of("/var/lib/etcd.old")),
                 PathAction.write("/etc/key", TOKEN).withAttributes(PRIVATE),
-                new ControllerEvaluatedAction.PrintMessage(RunTimeText.of("done")),
-                new ControllerEvaluatedAction.Fail("the task succeeded", RunTimeText.of("failed")),
-                new ControllerEvaluatedAction.AssertCondition(
-                        new RunTimeExpression("true", "{}", Map.of(), Optional.of(true)), Optional.empty()),
+                new ControllerEvaluatedAction.PrintMessage("done"),
                 new RunCommandAction(
                                 List.of("env"),
                                 Optional.empty(),

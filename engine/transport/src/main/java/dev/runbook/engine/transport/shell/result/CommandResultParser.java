@@ -4,7 +4,6 @@ import com.google.common.primitives.Ints;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.engine.transport.shell.wire.ScriptResult;
 import dev.runbook.engine.transport.shell.wire.ShellOutputDelimiter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,20 +11,6 @@ import java.util.Optional;
 /** Parses the result of a command in the format of {@code rb_send_result} in results.sh. */
 public final class CommandResultParser {
     private CommandResultParser() {}
-
-    public static CommandResult parse(String text) {
-        int codeEnd = text.indexOf('\n');
-        int stdoutEnd = text.lastIndexOf('\0');
-        if (codeEnd < 0 || stdoutEnd < codeEnd) {
-            throw new IllegalArgumentException("the stored result of the command is incomplete");
-        }
-        var stdout = text.substring(codeEnd + 1, stdoutEnd);
-        return new CommandResult(
-                Integer.parseInt(text.substring(0, codeEnd)),
-                removeTrailingLineBreaks(stdout),
-                removeTrailingLineBreaks(text.substring(stdoutEnd + 1)),
-                stdout.getBytes(StandardCharsets.UTF_8).length > CommandResult.MAX_STDOUT_BYTES);
-    }
 
     /** Returns the result that a script reported, or empty if no user-defined command has ended by itself or its output is damaged. */
     public static Optional<CommandResult> findCommandResult(ScriptResult outcome) {

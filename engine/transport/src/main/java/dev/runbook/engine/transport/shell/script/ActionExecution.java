@@ -2,7 +2,6 @@ package dev.runbook.engine.transport.shell.script;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionId;
-import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Execution;
@@ -37,9 +36,7 @@ public sealed interface ActionExecution {
 
     record RebootExecution(RebootHost action) implements ActionExecution {}
 
-    record RetryingExecution(RunCommandAction action, CommandOptions.RetryPolicy policy) implements ActionExecution {}
-
-    record ExpressionEvaluation(ControllerEvaluatedAction action) implements ActionExecution {}
+    record MessageExecution(String message) implements ActionExecution {}
 
     static ActionExecution of(ActionBatch batch, int index) {
         return of(batch.actions().get(index), batch.identify(index));
@@ -55,12 +52,7 @@ public sealed interface ActionExecution {
             case TransferAction.RelayFile relay -> new FileRelayExecution(relay);
             case DeferredRestartAction deferred -> of(deferred.undo(), id);
             case RebootHost reboot -> new RebootExecution(reboot);
-            case ControllerEvaluatedAction result -> new ExpressionEvaluation(result);
-            case RunCommandAction command ->
-                command.options()
-                        .flatMap(CommandOptions::retry)
-                        .<ActionExecution>map(policy -> new RetryingExecution(command, policy))
-                        .orElseGet(RemoteScriptExecution::new);
+            case ControllerEvaluatedAction.PrintMessage(var message) -> new MessageExecution(message);
             case WaitForProbeAction await ->
                 await.probe().runsOnController()
                         ? new ProbePollingExecution(await, await.probe())
@@ -70,7 +62,8 @@ public sealed interface ActionExecution {
                     case ShellCall _ -> new RemoteScriptExecution();
                     case Execution.ControllerTask task -> new PluginTaskExecution(task);
                 };
-            case FileAction _, SystemdUnitAction _, TransferAction.DownloadUrl _ -> new RemoteScriptExecution();
+            case RunCommandAction _, FileAction _, SystemdUnitAction _, TransferAction.DownloadUrl _ ->
+                new RemoteScriptExecution();
         };
     }
 }

@@ -38,7 +38,7 @@ public record ActionScriptRenderer(ActionId id, Secrets secrets) {
             case RunCommandAction program -> CommandScriptRenderer.render(program, secrets);
             case ControllerEvaluatedAction _ ->
                 throw new IllegalArgumentException(
-                        "internal error: a command result must be evaluated on the controller, not by a shell script"
+                        "internal error: a message must be printed on the controller, not by a shell script"
                                 + " on the host");
 
             case WaitForProbeAction await -> renderWaitAction(await);

@@ -102,9 +102,7 @@ public final class BatchScriptRenderer {
             var script = new ActionScriptRenderer(batch.identify(index), secrets);
             lines.add(
                     switch (ActionExecution.of(batch, index)) {
-                        case ActionExecution.RemoteScriptExecution _,
-                                ActionExecution.RebootExecution _,
-                                ActionExecution.RetryingExecution _ ->
+                        case ActionExecution.RemoteScriptExecution _, ActionExecution.RebootExecution _ ->
                             renderAction(batch, index, script.render(action), action.changesHostState());
                         // An upload is recorded in the host's journal only after all data has arrived. Until then, the
                         // host has only a .part file.
@@ -114,7 +112,7 @@ public final class BatchScriptRenderer {
                             renderAction(batch, index, script.render(action), false);
                         case ActionExecution.FileEditExecution _ -> renderQuery(index, script.render(action));
                         case ActionExecution.PluginTaskExecution _,
-                                ActionExecution.ExpressionEvaluation _,
+                                ActionExecution.MessageExecution _,
                                 ActionExecution.ProbePollingExecution _ -> "";
                     });
         }

@@ -42,7 +42,6 @@ final class CommandScriptRenderer {
                 "rb_with_options",
                 user,
                 options.okCodes().stream().map(String::valueOf).collect(Collectors.joining(" ")),
-                options.retry().isPresent() ? "retried" : "",
                 options.discardsOutput() ? "d" : mask,
                 renderEnvironment(options.environment(), secrets),
                 options.request().isPresent() ? "request" : "command",

@@ -144,8 +144,8 @@ rb_run_command() { # seconds directory command...
     rb_previous_status=
     [ -z "$rb_run" ] || rb_find_status || :
     if [ "$rb_previous_status" = 0 ] && [ "$rb_effect" != read-only ] && ! rb_is_duty; then rb_exit_already_done; fi
-    if rb_is_undo || [ -n "$rb_retried" ] || [ "$rb_effect" = read-only ]; then
-        # Undo commands and commands with retries are safe to repeat. The result of a read-only command goes stale.
+    if rb_is_undo || [ "$rb_effect" = read-only ]; then
+        # Undo commands are safe to repeat. The result of a read-only command goes stale.
         if [ -n "$rb_previous_status" ]; then rb_clear_status; fi
     elif [ -z "$rb_previous_status" ] && [ -e "$rb_run/program-$rb_number.log" ] && ! rb_find_leftover "$rb_run"; then
         rb_fail "$3 was started earlier but recorded no exit status; its outcome is unknown"

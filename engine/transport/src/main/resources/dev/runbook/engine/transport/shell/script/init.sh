@@ -10,7 +10,6 @@ rb_positioned_run=
 rb_pending=
 rb_attempt=0
 rb_ok_codes=
-rb_retried=
 rb_if_exists=replace
 rb_validator=
 rb_is_concealed=

@@ -4,15 +4,14 @@
 # Sets the options of one command. "words" are the quoted arguments of rb_supervise, from the input onwards. The mask is
 # a sed script for the output, or "concealed" for output that must not stay on the host. The environment is a list of
 # quoted assignments.
-rb_with_options() { # user ok-codes retried mask environment request|command words function argument...
+rb_with_options() { # user ok-codes mask environment request|command words function argument...
     rb_command_user=$1
     rb_ok_codes=$2
-    rb_retried=$3
-    rb_mask=$4
-    rb_environment=$5
-    rb_command_kind=$6
-    rb_command_words=$7
-    shift 7
+    rb_mask=$3
+    rb_environment=$4
+    rb_command_kind=$5
+    rb_command_words=$6
+    shift 6
     "$@"
 }
 
