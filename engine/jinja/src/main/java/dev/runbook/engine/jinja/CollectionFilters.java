@@ -31,7 +31,11 @@ final class CollectionFilters {
 
     static Optional<Filters.Operation> find(String name) {
         Filters.Operation filter = switch (name) {
-            case "length", "count" -> (value, _) -> (long) toList(value).size();
+            case "length", "count" ->
+                (value, _) -> (long)
+                        (value instanceof String text
+                                ? text.codePointCount(0, text.length())
+                                : toList(value).size());
             case "list" -> (value, _) -> toList(value);
             case "first" -> (value, _) -> Members.getItem(toList(value), 0L);
             case "last" -> (value, _) -> Members.getItem(toList(value), -1L);
