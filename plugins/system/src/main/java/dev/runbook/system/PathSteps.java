@@ -54,10 +54,7 @@ final class PathSteps {
     }
 
     static void requirePrivateModeForSecrets(SecretText content, RequestedFileAttributes attributes) {
-        // A value that only derives from hidden output may be public, such as a certificate, so its file gets the mode
-        // that Ansible would give it.
-        if (content.streamSecretNames().anyMatch(name -> !name.startsWith(SecretText.DERIVED_PREFIX))
-                && attributes.mayBeWorldReadable()) {
+        if (content.streamSecretNames().anyMatch(SecretText::requiresPrivateFile) && attributes.mayBeWorldReadable()) {
             throw new IllegalArgumentException(
                     "a file that contains a secret must not be readable by everyone; set mode: \"0600\"");
         }

@@ -51,6 +51,14 @@ public record SecretText(List<SecretTextPart> parts) {
         return new SecretText(parts);
     }
 
+    /**
+     * Returns whether the secret with the given name must stay out of world-readable files. A value that only derives from
+     * hidden output may be public, such as a certificate, so its file gets the mode that Ansible would give it.
+     */
+    public static boolean requiresPrivateFile(String name) {
+        return !name.startsWith(DERIVED_PREFIX);
+    }
+
     /** Returns the names of the secret inputs in the text. */
     public Stream<String> streamSecretNames() {
         return parts.stream().filter(SecretTextPart::secret).map(SecretTextPart::value);

@@ -14,6 +14,7 @@ import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.SecretMasker;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -199,7 +200,7 @@ public final class FilePlanner {
     }
 
     private static boolean mayExposeSecrets(PathAction change) {
-        return change.streamSecretNames().findAny().isPresent()
+        return change.streamSecretNames().anyMatch(SecretText::requiresPrivateFile)
                 && !(change.goal() instanceof PathAction.Edit edit
                         && !edit.edit().writesText())
                 && change.attributes().mayBeWorldReadable();

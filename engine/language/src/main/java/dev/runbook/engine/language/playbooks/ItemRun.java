@@ -526,7 +526,7 @@ final class ItemRun {
                 fields.put("attempts", (long) evaluated.retries());
                 fields.put("failed", true);
                 var reason = task.find("until").isPresent()
-                        ? task.quoteCondition("until") + " is false"
+                        ? describeCondition("until") + " is false"
                         : "the task still fails";
                 cause = Optional.of(reason + " after " + attempts + " attempts"
                         + cause.map(text -> ": " + text).orElse(""));
@@ -555,6 +555,10 @@ final class ItemRun {
         }
     }
 
+    private String describeCondition(String keyword) {
+        return "the `" + keyword + "` condition" + (isPrivate() ? "" : " " + task.quoteCondition(keyword));
+    }
+
     /** Sets the fields {@code changed} and {@code failed}. Returns the cause of a failure. */
     private Optional<String> applyKeywords(TaskEvaluator.Evaluation evaluated, Map<Object, Object> fields) {
         var keyword = "changed_when";
@@ -565,9 +569,7 @@ final class ItemRun {
             if (fails.isPresent()) {
                 fields.put("failed", fails.get());
                 fields.put("failed_when_result", fails.get());
-                return fails.get()
-                        ? Optional.of("the condition of `failed_when` is true: " + task.quoteCondition(keyword))
-                        : Optional.empty();
+                return fails.get() ? Optional.of(describeCondition(keyword) + " is true") : Optional.empty();
             }
         } catch (JinjaException e) {
             if (!Refusals.isTaskFailure(e) || !stages.hasStarted()) {
@@ -575,7 +577,7 @@ final class ItemRun {
             }
             fields.put("failed", true);
             fields.put(keyword + "_result", e.reason());
-            return Optional.of("cannot evaluate `" + keyword + "`: " + e.reason());
+            return Optional.of("cannot evaluate `" + keyword + "`" + (isPrivate() ? "" : ": " + e.reason()));
         }
         if (!TaskResults.isSet(fields, "failed")) {
             return Optional.empty();
