@@ -74,9 +74,8 @@ public final class PlanCommand implements Callable<Integer> {
 
     @Option(
             names = "--run-probes",
-            description =
-                    "Run the probes of a runbook, and the commands of a playbook that have `check_mode: false`. Do not use"
-                            + " this option for a file that you have not reviewed.")
+            description = "Run the commands of the tasks that have `check_mode: false`. Do not use"
+                    + " this option for a file that you have not reviewed.")
     boolean runProbes;
 
     @Option(names = "--detailed-exitcode", description = "Exit with status 6 if changes are pending.")

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.PlanResult;
+import dev.runbook.engine.controller.RunResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -141,8 +143,7 @@ class CommandResultsTest extends LocalShellsTestBase {
               - {hosts: a, assert: {that: made.rc == 1, fail_msg: "unexpected status {{ made.rc }}"}}
             """);
 
-        assertThat(getFailure(result).summary())
-                .isEqualTo("unexpected status 0 (`made.rc == 1` is false; made.rc is 0)");
+        assertThat(getTaskFailure(result)).contains("unexpected status 0 (`made.rc == 1` is false)");
         assertThat(directory.resolve("new")).doesNotExist();
     }
 
@@ -204,8 +205,7 @@ class CommandResultsTest extends LocalShellsTestBase {
                 "steps: [{hosts: a, command: {argv: [echo, busy], read_only: true}, register: result, until: result.stdout == 'idle',"
                         + " retries: 1, delay: 0}]");
 
-        assertThat(getFailure(result).summary())
-                .isEqualTo("attempt 2 of 2: `result.stdout == 'idle'` is false; result.stdout is \"busy\"");
+        assertThat(getTaskFailure(result)).contains("`result.stdout == 'idle'` is false after 2 attempts");
     }
 
     @Test
@@ -217,7 +217,11 @@ class CommandResultsTest extends LocalShellsTestBase {
                 delay: 0
             """);
 
-        assertThat(getFailure(result).summary()).isEqualTo("attempt 2 of 2: test exited with status 1");
+        assertThat(getFailure(result).summary()).isEqualTo("test exited with status 1");
+        assertThat(engine.store().journalPath(result.run()))
+                .content()
+                .contains("(attempt 2)")
+                .doesNotContain("(attempt 3)");
     }
 
     @Test
@@ -427,5 +431,9 @@ class CommandResultsTest extends LocalShellsTestBase {
         assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
         assertThat(messages).contains("a: ********", "b: ********");
         assertThat(engine.store().journalPath(result.run())).content().doesNotContain("sample-value");
+    }
+
+    private static String getTaskFailure(RunResult result) {
+        return ((RunEvent.StopCause.TaskFailed) ((RunOutcome.RolledBackOutcome) result.outcome()).cause()).reason();
     }
 }

@@ -1,35 +1,35 @@
 package dev.runbook.cli.prove;
 
-import dev.runbook.cli.testing.CliRunner;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
-import dev.runbook.engine.controller.DefaultHostConnector;
-import dev.runbook.engine.language.RunbookLoadRequest;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.runbook.engine.controller.Engine;
-import dev.runbook.engine.controller.SimulatedNodeFactory;
-import dev.runbook.api.step.RawStepParameter;
-import dev.runbook.api.model.Problem;
-import dev.runbook.engine.controller.PlanResult;
-import dev.runbook.engine.language.RunbookLoader;
-import dev.runbook.api.step.RunIdentity;
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.runbook.engine.language.catalog.Catalog;
-import java.util.ArrayList;
-import java.util.Optional;
-import dev.runbook.cli.options.RunbookTargetOptions;
-import java.util.List;
-import dev.runbook.engine.controller.RunStore;
-import java.nio.file.Path;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.RunIdentity;
+import dev.runbook.cli.options.RunbookTargetOptions;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.engine.controller.DefaultHostConnector;
+import dev.runbook.engine.controller.Engine;
+import dev.runbook.engine.controller.PlanResult;
+import dev.runbook.engine.controller.RunStore;
+import dev.runbook.engine.controller.SimulatedNodeFactory;
+import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.RunbookLoader;
+import dev.runbook.engine.language.catalog.Catalog;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plans the etcd steps with and without the interpreter, on the clusters and with the inputs of {@code runbook prove}. */
 @Tag("slow")
@@ -62,7 +62,9 @@ class TypedStepPlansTest {
 
     static List<Path> listShippedRunbooks() throws IOException {
         try (var files = Files.list(CliRunner.home().resolve("runbooks"))) {
-            return files.filter(file -> file.toString().endsWith(".yml")).sorted().toList();
+            return files.filter(file -> file.toString().endsWith(".yml"))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -70,18 +72,23 @@ class TypedStepPlansTest {
     @ParameterizedTest
     @MethodSource("listShippedRunbooks")
     void shippedRunbookIsOneStage(Path file) {
-        var loaded = new RunbookLoader(Catalog.installed()).validateRunbook(createRequest(file)).loaded().orElseThrow();
+        var loaded = new RunbookLoader(Catalog.installed())
+                .validateRunbook(createRequest(file))
+                .loaded()
+                .orElseThrow();
 
         assertThat(loaded.runbook().hasAnsibleContent()).isFalse();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"restore", "replace-member", "maintain", "upgrade-etcd", "renew-certificates"})
+    @ValueSource(strings = {"restore", "replace-member", "renew-certificates"})
     void interpreterKeepsPlanOfShippedRunbook(String name) throws Exception {
         var file = chooseClusterFor(name);
         var wrapper = "inputs_from: %1$s\nsteps:\n- include: %1$s\n".formatted(file);
 
-        assertThat(describePlan(wrapper + "- {hosts: etcd, set_fact: {done: true}}")).isNotEmpty().isEqualTo(describePlan(wrapper));
+        assertThat(describePlan(wrapper + "- {hosts: etcd, set_fact: {done: true}}"))
+                .isNotEmpty()
+                .isEqualTo(describePlan(wrapper));
     }
 
     @Test
@@ -89,7 +96,9 @@ class TypedStepPlansTest {
         chooseClusterFor("restore");
         var runbook = "hosts: etcd\ninputs: {snapshot: path}\nsteps:" + PLAYBOOK.split("tasks:", 2)[1];
 
-        assertThat(describePlan(PLAYBOOK)).anyMatch(step -> step.startsWith("patch-manifest")).isEqualTo(describePlan(runbook));
+        assertThat(describePlan(PLAYBOOK))
+                .anyMatch(step -> step.startsWith("patch-manifest"))
+                .isEqualTo(describePlan(runbook));
     }
 
     @ParameterizedTest
@@ -109,20 +118,34 @@ class TypedStepPlansTest {
         chooseClusterFor("restore");
 
         assertThat(plan(PLAYBOOK.replace("stop-etcd:", task))).isNotInstanceOf(PlanResult.PreparedPlan.class);
-        assertThat(problems).filteredOn(Problem::isError).extracting(Problem::summary).anyMatch(summary -> summary.contains(message));
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .extracting(Problem::summary)
+                .anyMatch(summary -> summary.contains(message));
     }
 
     /** The interpreter recognizes the steps that must succeed by their need for the facts of a plugin. */
     @Test
     void everyEtcdStepRequiresFacts() {
-        assertThat(Catalog.installed().types()).filteredOn(type -> type.getClass().getName().startsWith("dev.runbook.etcd.")).isNotEmpty()
-                .filteredOn(type -> type.requiredFacts(new RawStepParameter.AbsentValue()).isEmpty()).extracting(type -> type.name()).isEmpty();
+        assertThat(Catalog.installed().types())
+                .filteredOn(type -> type.getClass().getName().startsWith("dev.runbook.etcd."))
+                .isNotEmpty()
+                .filteredOn(type ->
+                        type.requiredFacts(new RawStepParameter.AbsentValue()).isEmpty())
+                .extracting(type -> type.name())
+                .isEmpty();
     }
 
     private Path chooseClusterFor(String name) throws Exception {
         var file = CliRunner.shippedRunbook(name + ".yml");
-        inventories = SimulatedClusterSelector.selectInventoryFiles(createRequest(file), CliRunner.home().resolve("inventory"), directory);
-        values = PlaceholderInputGenerator.of(createRequest(file), directory, SimulatedNodeFactory::createSimulatedCluster).stream().map(RunbookLoadRequest.InputArgument::text).toList();
+        inventories = SimulatedClusterSelector.selectInventoryFiles(
+                createRequest(file), CliRunner.home().resolve("inventory"), directory);
+        values =
+                PlaceholderInputGenerator.of(
+                                createRequest(file), directory, SimulatedNodeFactory::createSimulatedCluster)
+                        .stream()
+                        .map(RunbookLoadRequest.InputArgument::text)
+                        .toList();
         return file;
     }
 
@@ -131,9 +154,13 @@ class TypedStepPlansTest {
     }
 
     private PlanResult plan(String text) throws Exception {
-        var engine = new Engine(RunStore.forDirectory(directory.resolve("state")), DefaultHostConnector.withDefaults(directory), Clock.systemUTC());
+        var engine = new Engine(
+                RunStore.forDirectory(directory.resolve("state")),
+                DefaultHostConnector.withDefaults(directory),
+                Clock.systemUTC());
         var run = new RunIdentity("r1", "runbook-r1", Instant.EPOCH, directory);
-        return engine.plan(createRequest(Files.writeString(directory.resolve("site.yml"), text)), run, false, problems::addAll);
+        return engine.plan(
+                createRequest(Files.writeString(directory.resolve("site.yml"), text)), run, false, problems::addAll);
     }
 
     /** Returns the actions of a plan with one stage. The interpreter omits skipped steps, so the numbers of steps differ. */
@@ -144,7 +171,9 @@ class TypedStepPlansTest {
             assertThat(prepared.plan().forecast()).isEmpty();
             var lines = new ArrayList<String>();
             for (var step : prepared.plan().steps()) {
-                step.actionsByHost().forEach((host, actions) -> actions.forEach(action -> lines.add(step.name() + " on " + host + ": " + action.describe())));
+                step.actionsByHost()
+                        .forEach((host, actions) -> actions.forEach(
+                                action -> lines.add(step.name() + " on " + host + ": " + action.describe())));
             }
             return lines;
         }

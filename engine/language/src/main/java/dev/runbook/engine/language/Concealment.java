@@ -62,7 +62,7 @@ public enum Concealment {
     private static boolean quotesNoValue(Problem problem) {
         return problem.code()
                         .matches(
-                                "ansible-construct|task-failed|unknown-function|secret-use|probes-not-allowed|run-time-value|no-such-path|no-such-directory")
+                                "ansible-construct|task-failed|unknown-function|secret-use|no-such-path|no-such-directory")
                 || problem.summary().matches("variable \"\\w+\" is undefined");
     }
 }

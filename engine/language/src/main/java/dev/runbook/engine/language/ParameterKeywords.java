@@ -29,6 +29,8 @@ final class ParameterKeywords {
                         "\"" + entry.name() + "\" is a field of the step, not a parameter of step type \"" + type.name()
                                 + "\"",
                         "indent \"" + entry.name() + "\" to the same level as \"" + type.name() + "\"")));
+        // Without a misplaced keyword, the parameters cause no second error.
+        boolean hasMisplacedKeyword = entries.removeIf(ParameterKeywords::isKeyword);
         int parameterCount = entries.size();
         for (var entry :
                 step.entries().stream().filter(ParameterKeywords::isKeyword).toList()) {
@@ -42,7 +44,7 @@ final class ParameterKeywords {
                         "remove this field, which is meant for command steps"));
             }
         }
-        return entries.size() == parameterCount
+        return entries.size() == parameterCount && !hasMisplacedKeyword
                 ? call
                 : new YamlValue.MappingEntry(
                         call.key(), new YamlValue.Mapping(call.value().position(), entries));

@@ -11,7 +11,9 @@ import java.util.List;
  * @param handlers the handlers in the order in which they run
  */
 public record RunbookPlay(List<Node> tasks, List<Node> handlers) {
-    public sealed interface Node {}
+    public sealed interface Node {
+        Mapping keys();
+    }
 
     /**
      * A typed step, or a task with an Ansible module.

@@ -16,6 +16,7 @@ import dev.runbook.engine.language.expression.VariableDefinition;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -166,7 +167,36 @@ final class StepExpander {
         }
         var play = new RunbookPlay(List.copyOf(nodes), List.copyOf(handlers));
         new HandlerNameCheck(problems).check(play, hasInvalidStep);
+        checkSafeguards(play.tasks(), Map.of(), /* isRescued= */ false, /* isInAlways= */ false);
+        checkSafeguards(play.handlers(), Map.of(), /* isRescued= */ false, /* isInAlways= */ false);
         return Optional.of(play);
+    }
+
+    /** Applies the checks of the interpreter early, because a runbook is validated even if its inputs are missing. */
+    private void checkSafeguards(
+            List<RunbookPlay.Node> tasks, Map<String, YamlValue> inherited, boolean isRescued, boolean isInAlways) {
+        for (var node : tasks) {
+            var keywords = new HashMap<>(inherited);
+            node.keys().entries().forEach(entry -> keywords.put(entry.name(), entry.value()));
+            switch (node) {
+                case RunbookPlay.Single task -> {
+                    if (task.isTyped()) {
+                        StepSafeguards.checkKeywords(
+                                task.step(), name -> Optional.ofNullable(keywords.get(name)), problems);
+                        StepSafeguards.checkSection(task.step(), isRescued, isInAlways, problems);
+                    }
+                }
+                case RunbookPlay.Block block -> {
+                    checkSafeguards(
+                            block.tasks(),
+                            keywords,
+                            isRescued || !block.rescue().isEmpty(),
+                            isInAlways);
+                    checkSafeguards(block.rescue(), keywords, isRescued, isInAlways);
+                    checkSafeguards(block.always(), keywords, isRescued, /* isInAlways= */ true);
+                }
+            }
+        }
     }
 
     /** Expands the steps in the {@code finally} section, which run on the runbook controller. */

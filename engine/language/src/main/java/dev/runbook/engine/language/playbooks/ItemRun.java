@@ -10,6 +10,7 @@ import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.RunbookPlay;
+import dev.runbook.engine.language.StepSafeguards;
 import dev.runbook.engine.language.StepWhenCondition;
 import dev.runbook.engine.language.StepWhenCondition.TaskCondition.HostTask;
 import dev.runbook.engine.language.bind.PrivateValues;
@@ -294,7 +295,7 @@ final class ItemRun {
         boolean mayKeepVariable = owner.register.isPresent() && !owner.notification.isCertain();
         return isOneStep
                 && typed.map(RunbookPlay.Single::step)
-                        .filter(TypedSteps::isClusterWide)
+                        .filter(StepSafeguards::isClusterWide)
                         .isEmpty()
                 && !isJudged(evaluated)
                 && !mayKeepVariable
@@ -729,7 +730,7 @@ final class ItemRun {
         // A step such as snapshot writes on the controller.
         boolean mayDownload = task.getModule().equals("fetch")
                 || typed.map(RunbookPlay.Single::step)
-                        .filter(TypedSteps::mustSucceed)
+                        .filter(StepSafeguards::mustSucceed)
                         .isPresent();
         if (!isLocal(getTarget()) && !mayDownload) {
             return new StepWriter.Effects(true, Optional.empty());

@@ -8,6 +8,7 @@ import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.RunbookPlay;
+import dev.runbook.engine.language.StepSafeguards;
 import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.pattern.HostPattern;
@@ -524,7 +525,7 @@ final class PlayRun {
             expansion.typedSteps.checkFailureHandling(
                     task, typed.get(), hosts.getFirst().rescueDepth > 0, alwaysFloor.isPresent());
             // A handler that failed after such a step could not get the old files back.
-            if (TypedSteps.limitsRollback(typed.get()) && hosts.stream().anyMatch(host -> mayRun(task, host))) {
+            if (StepSafeguards.limitsRollback(typed.get()) && hosts.stream().anyMatch(host -> mayRun(task, host))) {
                 flushHandlers(wholeBatch);
             }
         }

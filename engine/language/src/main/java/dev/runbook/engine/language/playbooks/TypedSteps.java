@@ -1,13 +1,9 @@
 package dev.runbook.engine.language.playbooks;
 
-import dev.runbook.api.model.Problem;
-import dev.runbook.api.model.SourcePosition;
-import dev.runbook.api.step.HostStateFlag;
-import dev.runbook.api.step.RawStepParameter;
-import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.RunbookPlay;
 import dev.runbook.engine.language.Step;
+import dev.runbook.engine.language.StepSafeguards;
 import dev.runbook.engine.language.StepWhenCondition;
 import dev.runbook.engine.language.TaskSyntax;
 import dev.runbook.engine.language.TypedStepReader;
@@ -68,64 +64,10 @@ final class TypedSteps {
         return read;
     }
 
-    /** Returns whether a rollback cannot pass the step. */
-    static boolean limitsRollback(Step step) {
-        return step.call().type().hasRole(StepExecutionRole.CHECKPOINT)
-                || step.call().resolvePreconditionsAndEffects(Map.of()).sets().contains(HostStateFlag.COMMITTED);
-    }
-
-    /** Returns whether the plan of later steps depends on whether this step runs. */
-    static boolean isClusterWide(Step step) {
-        return limitsRollback(step)
-                || step.call().resolvePreconditionsAndEffects(Map.of()).listStateFlagsSetOrCleared().stream()
-                        .anyMatch(HostStateFlag::mustChangeOnAllHostsTogether);
-    }
-
-    /** Returns whether the step works on a cluster that a plugin protects, so that its failure must end the run. */
-    static boolean mustSucceed(Step step) {
-        return step.call().type().ansibleModules().isEmpty()
-                && (isClusterWide(step)
-                        || !step.call().requiredFacts(Map.of()).isEmpty()
-                        || (step.call().type().name().equals("command")
-                                && !step.call()
-                                        .resolveStaticParameters(Map.of())
-                                        .field("restarts")
-                                        .equals(new RawStepParameter.ListValue(List.of()))));
-    }
-
-    /** Refuses the keywords that would let the run continue after the failure of a step that must succeed. */
+    /** Checks the keywords of a task, including the inherited ones, and its position. */
     void checkFailureHandling(Task task, Step step, boolean isRescued, boolean isInAlways) {
-        if (!mustSucceed(step)) {
-            return;
-        }
-        for (var keyword : List.of("ignore_errors", "failed_when", "changed_when", "until", "retries")) {
-            var value = task.findInherited(keyword);
-            if (value.isPresent()
-                    && !(keyword.equals("ignore_errors")
-                            && Boolean.FALSE.equals(value.get().toJavaValue()))) {
-                refuse(step, value.get().position(), "have `" + keyword + "`", "remove the keyword");
-            }
-        }
-        TaskLoop.findControl(task, "break_when")
-                .ifPresent(value -> refuse(step, value.position(), "have `break_when`", "remove the keyword"));
-        if (isRescued || isInAlways) {
-            refuse(
-                    step,
-                    step.call().position(),
-                    isRescued ? "be in a block with `rescue`" : "be in an `always` section",
-                    "move the step out of the block");
-        }
-    }
-
-    private void refuse(Step step, SourcePosition position, String predicate, String hint) {
-        expansion.report(
-                Problem.at(
-                        position,
-                        "not-supported",
-                        "this " + step.call().type().name() + " step cannot " + predicate
-                                + ", because later steps and the rollback rely on its outcome",
-                        hint
-                                + ". If the step fails, the run rolls back. To inspect the hosts instead, set `on_failure: stop`"));
+        StepSafeguards.checkKeywords(step, task::findInherited, expansion::report);
+        StepSafeguards.checkSection(step, isRescued, isInAlways, expansion::report);
     }
 
     /** Records what the hosts have done for the task that the writer has begun. */
@@ -151,7 +93,8 @@ final class TypedSteps {
         var hosts = expansion.writer.hosts();
         boolean runsEverywhere =
                 expansion.selectStepHosts(hosts).stream().allMatch(host -> running.contains(host.name()));
-        hasSkippedClusterStep |= !runsEverywhere && expansion.stages.hasStarted() && isClusterWide(definition);
+        hasSkippedClusterStep |=
+                !runsEverywhere && expansion.stages.hasStarted() && StepSafeguards.isClusterWide(definition);
         var step = expansion.writer.createStep(
                 reached.size(),
                 task.describe(),

@@ -80,7 +80,7 @@ $defs:
         $ref: '#/$defs/namedValues'
       serial: {$ref: '#/$defs/serial'}
   serial:
-    description: 'The number of hosts in each batch. A batch runs all steps before the next batch starts, and the leader of a cluster is in the last batch.'
+    description: 'The number of hosts in each batch. A batch runs all steps before the next batch starts.'
     anyOf: [{type: integer, minimum: 1}, {$ref: '#/$defs/expression'}, {type: 'null'}]
   namedValues: {type: [object, 'null']}
   expression:

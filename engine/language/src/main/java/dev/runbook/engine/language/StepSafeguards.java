@@ -1,0 +1,84 @@
+package dev.runbook.engine.language;
+
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SourcePosition;
+import dev.runbook.api.step.HostStateFlag;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepExecutionRole;
+import dev.runbook.engine.formats.yaml.YamlValue;
+import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Finds the typed steps whose outcome an author cannot override, such as the etcd steps and {@code commit}. */
+public final class StepSafeguards {
+    private StepSafeguards() {}
+
+    /** Returns whether a rollback cannot pass the step. */
+    public static boolean limitsRollback(Step step) {
+        return step.call().type().hasRole(StepExecutionRole.CHECKPOINT)
+                || step.call().resolvePreconditionsAndEffects(Map.of()).sets().contains(HostStateFlag.COMMITTED);
+    }
+
+    /** Returns whether the plan of later steps depends on whether this step runs. */
+    public static boolean isClusterWide(Step step) {
+        return limitsRollback(step)
+                || step.call().resolvePreconditionsAndEffects(Map.of()).listStateFlagsSetOrCleared().stream()
+                        .anyMatch(HostStateFlag::mustChangeOnAllHostsTogether);
+    }
+
+    /** Returns whether the step works on a cluster that a plugin protects, so that its failure must end the run. */
+    public static boolean mustSucceed(Step step) {
+        return step.call().type().ansibleModules().isEmpty()
+                && (isClusterWide(step)
+                        || !step.call().requiredFacts(Map.of()).isEmpty()
+                        || (step.call().type().name().equals("command")
+                                && !step.call()
+                                        .resolveStaticParameters(Map.of())
+                                        .field("restarts")
+                                        .equals(new RawStepParameter.ListValue(List.of()))));
+    }
+
+    /** Reports the keywords that judge the result of a step that must succeed. */
+    public static void checkKeywords(
+            Step step, Function<String, Optional<YamlValue>> keywords, Consumer<Problem> problems) {
+        for (var keyword : List.of("ignore_errors", "failed_when", "changed_when", "until", "retries")) {
+            var value = keywords.apply(keyword);
+            if (value.isPresent()
+                    && !(keyword.equals("ignore_errors")
+                            && Boolean.FALSE.equals(value.get().toJavaValue()))
+                    && mustSucceed(step)) {
+                problems.accept(
+                        createProblem(step, value.get().position(), "have `" + keyword + "`", "remove the keyword"));
+            }
+        }
+        if (keywords.apply("loop_control").orElse(null) instanceof Mapping control
+                && control.keys().contains("break_when")
+                && mustSucceed(step)) {
+            problems.accept(createProblem(step, control.position(), "have `break_when`", "remove the keyword"));
+        }
+    }
+
+    /** Reports a step that must succeed in a section in which the run continues after a failure. */
+    public static void checkSection(Step step, boolean isRescued, boolean isInAlways, Consumer<Problem> problems) {
+        if ((isRescued || isInAlways) && mustSucceed(step)) {
+            problems.accept(createProblem(
+                    step,
+                    step.call().position(),
+                    isRescued ? "be in a block with `rescue`" : "be in an `always` section",
+                    "move the step out of the block"));
+        }
+    }
+
+    private static Problem createProblem(Step step, SourcePosition position, String predicate, String hint) {
+        return Problem.at(
+                position,
+                "not-supported",
+                "this " + step.call().type().name() + " step cannot " + predicate
+                        + ", because later steps and the rollback rely on its outcome",
+                hint + ". If the step fails, the run rolls back. To inspect the hosts instead, set `on_failure: stop`");
+    }
+}
