@@ -161,7 +161,7 @@ class StagedRunTest {
     private String killAfterHiddenResult() throws IOException {
         writeTasks("""
     - {shell: "echo once >>/var/lib/count; echo zq-$((6 * 7))", register: token, no_log: true, vars: {runbook_undo: "true"}}
-    - {shell: "echo {{ token.stdout | upper }} | tee /var/lib/used", register: used, vars: {runbook_undo: "true"}}
+    - {shell: "echo {{ token.stdout | upper }} | tee /var/lib/used", register: used, changed_when: false}
     - {include_tasks: later.yml, when: used.rc == 0}
     """);
         write("later.yml", "- template: {src: later.j2, dest: /var/lib/old}");

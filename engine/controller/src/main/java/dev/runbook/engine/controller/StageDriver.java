@@ -239,8 +239,16 @@ public final class StageDriver implements StageSource, AutoCloseable {
         }
         for (var placement : evaluation.newestPlacements()) {
             var result = StageOutcome.findResult(placement, state, ended);
-            if (!fleet.isSimulated()
-                    && StageOutcome.isOutputLost(placement, state.plan().orElseThrow(), ended)) {
+            boolean isLost = StageOutcome.isOutputLost(placement, state.plan().orElseThrow(), ended);
+            if (isLost && fleet.isSimulated()) {
+                result = result.map(known -> StageOutcome.assumeEmptyOutput(
+                        known, placement, state.plan().orElseThrow()));
+                reportNewWarnings(List.of(Problem.onCommandLine(
+                                "simulated-output",
+                                "a simulated command has no output, so the tasks that use its result can differ from a real run",
+                                "")
+                        .asWarning()));
+            } else if (isLost) {
                 result = Optional.ofNullable(stored.get(placement.source()));
                 if (result.isEmpty()) {
                     lost.computeIfAbsent(placement.step(), _ -> new TreeSet<>()).add(placement.executingHost());

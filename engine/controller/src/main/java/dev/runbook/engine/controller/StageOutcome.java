@@ -1,6 +1,7 @@
 package dev.runbook.engine.controller;
 
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.engine.language.playbooks.StepResult;
@@ -103,5 +104,19 @@ record StageOutcome(boolean isAborted, List<Entry> entries) {
             }
         }
         return false;
+    }
+
+    /** Adds the result of a command that a simulated host could not run: no output, and the first accepted status. */
+    static StepResult assumeEmptyOutput(StepResult result, StageLayout.Placement placement, RunPlan plan) {
+        int code = 0;
+        for (var action : plan.steps().get(placement.step()).actionsOn(placement.executingHost())) {
+            if (action instanceof RunCommandAction command && command.options().isPresent()) {
+                code = command.options().get().okCodes().getFirst();
+            }
+        }
+        return result.status() == StepResult.Status.FAILED
+                ? result
+                : new StepResult(
+                        result.status(), "", Optional.of(new CommandResult(code, "", "", false)), result.outputs());
     }
 }
