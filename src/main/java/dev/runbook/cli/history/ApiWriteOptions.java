@@ -33,6 +33,12 @@ import picocli.CommandLine.Option;
 
 /** The options and the steps that the commands share which write objects through an API server. */
 final class ApiWriteOptions {
+    /** Since Kubernetes 1.29, kubeadm's admin.conf has its permissions only through this binding. */
+    private static final String ADMIN_BINDING = "kubeadm:cluster-admins";
+
+    /** Whether {@link #connect} had to use the credentials that bypass authorization. */
+    private boolean usesSuperAdmin;
+
     @Option(names = "--dry-run", description = "Show the objects that would be restored, without changing anything.")
     boolean dryRun;
 
@@ -73,30 +79,44 @@ final class ApiWriteOptions {
     ApiClient connect(Terminal terminal, Optional<ClusterSession> session) throws UndeleteException, UsageException {
         parseWait();
         if (session.isPresent() && kubeconfig == null && context == null) {
-            for (var host : session.get().facts().hosts().values()) {
-                var client = ApiServerFacts.of(host)
-                        .flatMap(server ->
-                                connectOverSsh(terminal, session.get().fleet().node(host.host()), server));
-                if (client.isPresent()) {
-                    return client.get();
+            var admin = connectToAnyHost(terminal, session.get(), KubeadmFiles.ADMIN);
+            if (admin.isPresent()) {
+                if (!admin.get().isForbidden()) {
+                    return admin.get();
                 }
+                admin.get().close();
+                usesSuperAdmin = true;
+                return connectToAnyHost(terminal, session.get(), KubeadmFiles.SUPER_ADMIN)
+                        .orElseThrow(
+                                () -> new UsageException(
+                                        "admin.conf has lost its permissions, which come from the ClusterRoleBinding "
+                                                + ADMIN_BINDING
+                                                + ", and no host has a usable super-admin.conf; add the host on which the cluster was created to the inventory, or pass --kubeconfig with the credentials of another administrator"));
             }
         }
         return ApiClient.create(new Kubeconfig(
                 Optional.ofNullable(kubeconfig), Optional.ofNullable(context), System.getenv(), System.err));
     }
 
+    private static Optional<ApiClient> connectToAnyHost(Terminal terminal, ClusterSession session, String file) {
+        for (var host : session.facts().hosts().values()) {
+            var client = ApiServerFacts.of(host)
+                    .flatMap(server -> connectOverSsh(terminal, session.fleet().node(host.host()), server, file));
+            if (client.isPresent()) {
+                return client;
+            }
+        }
+        return Optional.empty();
+    }
+
     private static Optional<ApiClient> connectOverSsh(
-            Terminal terminal, dev.runbook.engine.transport.Node node, ApiServerFacts server) {
+            Terminal terminal, dev.runbook.engine.transport.Node node, ApiServerFacts server, String file) {
         if (!(node instanceof RemoteShellNode host)) {
             return Optional.empty();
         }
         try {
             var credentials = String.join(
-                    "",
-                    new PemFileReader(host)
-                            .readPemFiles(List.of(KubeadmFiles.ADMIN))
-                            .values());
+                    "", new PemFileReader(host).readPemFiles(List.of(file)).values());
             var tunnel = host.getOrOpenTunnel(
                     server.flag("bind-address")
                             .filter(address -> !address.matches("[0.:]+"))
@@ -111,12 +131,28 @@ final class ApiWriteOptions {
                 return Optional.of(client);
             }
             client.close();
-            terminal.printNote("Skipping the API server on " + host.name()
-                    + ", which does not respond or does not accept admin.conf");
+            terminal.printNote(
+                    "Skipping the API server on " + host.name() + ", which does not respond or does not accept "
+                            + Path.of(file).getFileName());
         } catch (IOException | NodeUnreachableException e) {
             terminal.printNote("Skipping the API server on " + host.name() + ": " + e.getMessage());
         }
         return Optional.empty();
+    }
+
+    /** Returns the options that a suggested command needs to write to the same cluster in the same way. */
+    List<String> toArguments() {
+        var arguments = new ArrayList<String>();
+        if (kubeconfig != null) {
+            arguments.add("--kubeconfig=" + kubeconfig);
+        }
+        if (context != null) {
+            arguments.add("--context=" + context);
+        }
+        if (dropUnknownFields) {
+            arguments.add("--drop-unknown-fields");
+        }
+        return arguments;
     }
 
     private Duration parseWait() throws UsageException {
@@ -125,7 +161,22 @@ final class ApiWriteOptions {
 
     ExitCode confirmAndExecute(Terminal terminal, UndeletePlan plan, ApiClient client)
             throws IOException, UsageException, InterruptedException {
+        return confirmAndExecute(terminal, plan, client, List.of());
+    }
+
+    /** Shows a plan and executes it. The lines of {@code footer} follow both the plan and the result. */
+    ExitCode confirmAndExecute(Terminal terminal, UndeletePlan plan, ApiClient client, List<String> footer)
+            throws IOException, UsageException, InterruptedException {
         terminal.printLines(UndeleteOutputFormatter.formatPlan(plan));
+        if (usesSuperAdmin) {
+            terminal.println(
+                    "warning: admin.conf has lost its permissions"
+                            + (client.hasClusterRoleBinding(ADMIN_BINDING)
+                                    ? ""
+                                    : ", because the ClusterRoleBinding " + ADMIN_BINDING + " is missing")
+                            + ". This plan was made with the host's super-admin.conf, which bypasses authorization. If you confirm, the objects are written with it too");
+        }
+        terminal.printLines(footer);
         var changes = plan.objectsToChange().stream()
                 .map(planned -> planned.object().toString())
                 .toList();
@@ -140,8 +191,8 @@ final class ApiWriteOptions {
         boolean deletes = plan.objects().stream().anyMatch(planned -> planned.action() == PlannedObject.Action.DELETE);
         if (!changes.isEmpty()
                 && !confirm.assumeYes
-                && !terminal.confirm("Restore the objects marked with + or ~"
-                        + (deletes ? ", and delete those marked with x?" : "?"))) {
+                && !terminal.confirm((usesSuperAdmin ? "Use super-admin.conf to restore" : "Restore")
+                        + " the objects marked with + or ~" + (deletes ? ", and delete those marked with x?" : "?"))) {
             terminal.println("Nothing was changed.");
             return ExitCode.BAD_INPUT;
         }
@@ -153,6 +204,7 @@ final class ApiWriteOptions {
                         ObjectResult.Outcome.FAILED,
                         "its earlier value is older than the log, or cannot be decoded")));
         terminal.printLines(UndeleteOutputFormatter.formatResults(results));
+        terminal.printLines(footer);
         boolean isComplete = UndeleteOutputFormatter.areAllSuccessful(results);
         terminal.emitJson(new BackupJsonOutput.UndeleteResult(
                 changes,

@@ -29,7 +29,7 @@ final class UndeleteOutputFormatter {
         for (var planned : plan.objects()) {
             var symbol = switch (planned.action()) {
                 case CREATE -> "+";
-                case OVERWRITE, REVERT, RELEASE_VOLUME, LINK_OWNERS -> "~";
+                case OVERWRITE, REVERT, RETAIN_VOLUME, RELEASE_VOLUME, LINK_OWNERS -> "~";
                 case DELETE -> "x";
                 case KEEP -> "=";
                 case SKIP, OMIT -> "-";
@@ -43,6 +43,9 @@ final class UndeleteOutputFormatter {
             lines.add("  " + symbol + " " + planned.object()
                     + (planned.reason().isEmpty() ? "" : "  (" + planned.reason() + ")"));
             planned.notes().forEach(note -> lines.add(DETAIL_INDENT + note));
+            if (!planned.caveat().isEmpty()) {
+                lines.add(DETAIL_INDENT + "warning: " + planned.caveat());
+            }
             planned.findChange()
                     .ifPresent(change ->
                             UnifiedDiff.renderUnmasked(new StepPlan.FileDiff("", change.before(), change.after()))

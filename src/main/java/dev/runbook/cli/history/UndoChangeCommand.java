@@ -7,6 +7,7 @@ import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.snapshot.DecryptionOptions;
+import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.formats.io.TemporaryDirectory;
@@ -16,14 +17,19 @@ import dev.runbook.etcd.core.history.ChangeHistory;
 import dev.runbook.etcd.core.history.LoggedChange;
 import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.UnreachablePointException;
+import dev.runbook.etcd.objects.history.ChangeSelection;
 import dev.runbook.etcd.objects.history.ChangeSummarizer;
+import dev.runbook.etcd.objects.history.RevisionRange;
+import dev.runbook.etcd.objects.undelete.ApiClient;
+import dev.runbook.etcd.objects.undelete.ObjectPattern;
 import dev.runbook.etcd.objects.undelete.UndeleteOptions;
 import dev.runbook.etcd.objects.undelete.UndoPlanner;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,12 +45,11 @@ import picocli.CommandLine.Parameters;
             "Recreates deleted objects and sets changed fields back. Later changes stay. Shows a plan and asks for confirmation."
         })
 public final class UndoChangeCommand implements Callable<Integer> {
-    private static final Pattern RANGE = Pattern.compile("([0-9]{1,18})(?:-([0-9]{1,18}))?");
 
     @Parameters(
             paramLabel = "FIRST-LAST",
             description =
-                    "The revisions of a row, or a single revision. Any other range selects all listed changes in it.")
+                    "The revisions of a row, or a single revision. Any other range selects all listed changes in it. Separate several ranges with commas.")
     String range = "";
 
     @Option(
@@ -52,6 +57,14 @@ public final class UndoChangeCommand implements Callable<Integer> {
             paramLabel = "OBJECT",
             description = "Undo only the changes that `runbook history OBJECT` shows.")
     String only = "";
+
+    @Option(
+            names = "--exclude",
+            split = ",",
+            paramLabel = "KIND[/NAME]",
+            description =
+                    "Leave the matching objects as they are. Also accepts KIND/NAMESPACE/NAME. Use * to match any kind or any part of a name.")
+    List<String> excludes = new ArrayList<>();
 
     @Option(
             names = "--from",
@@ -108,13 +121,9 @@ public final class UndoChangeCommand implements Callable<Integer> {
     public Integer call()
             throws IOException, InvalidSnapshotException, UsageException, InterruptedException,
                     UnreachablePointException {
-        var revisions = RANGE.matcher(range);
-        if (!revisions.matches()) {
-            throw new UsageException(
-                    range + " is not a range of revisions; use a value such as 48214-48230 from `runbook history`");
-        }
-        long first = Long.parseLong(revisions.group(1));
-        long last = revisions.group(2) == null ? first : Long.parseLong(revisions.group(2));
+        var ranges = parseRanges();
+        long first = RevisionRange.span(ranges).first();
+        long last = RevisionRange.span(ranges).last();
         var terminal = Terminal.forCurrentProcess(output);
         try (var session = ClusterSession.openControlPlane(terminal, inventory.requireInventories(), connections)
                         .orElseThrow(() -> new UsageException("the inventory is invalid"));
@@ -123,12 +132,9 @@ public final class UndoChangeCommand implements Callable<Integer> {
             var encryption = decryption.loadConfiguration(terminal, session);
             var history = readRange(terminal, sources, first, last, encryption);
             try (var client = api.connect(terminal, Optional.of(session))) {
-                var options =
-                        new UndeleteOptions(all, overwrite, Optional.empty(), false, api.dropUnknownFields, false);
-                var planner = new UndoPlanner(history, encryption, client, options, deleteCreated);
-                return api.confirmAndExecute(terminal, planner.plan(first, last, only), client)
-                        .number();
+                return undo(terminal, history, encryption, client, ranges).number();
             }
+
         }
     }
 
@@ -167,5 +173,48 @@ public final class UndoChangeCommand implements Callable<Integer> {
         Stream.concat(history.warnings().stream(), history.changes().describeOutdatedValues(first, last).stream())
                 .forEach(warning -> terminal.printNote("warning: " + HistoryPrinter.escape(warning)));
         return history.changes();
+
+    }
+
+    private List<RevisionRange> parseRanges() throws UsageException {
+        var ranges = new ArrayList<RevisionRange>();
+        for (var text : range.split(",", -1)) {
+            ranges.add(RevisionRange.parse(text)
+                    .orElseThrow(() -> new UsageException(range
+                            + " is not a range of revisions; use a value such as 48214-48230 from `runbook history`")));
+        }
+        return ranges;
+    }
+
+    private ExitCode undo(
+            Terminal terminal,
+            ChangeHistory history,
+            Optional<EncryptionConfiguration> encryption,
+            ApiClient client,
+            List<RevisionRange> ranges)
+            throws IOException, InvalidSnapshotException, UsageException, InterruptedException {
+        var options = new UndeleteOptions(all, overwrite, Optional.empty(), false, api.dropUnknownFields, false);
+        var patterns = excludes.stream().map(ObjectPattern::new).toList();
+        var selection = new ChangeSelection(history, encryption, ranges, only);
+        var plan = new UndoPlanner(history, encryption, client, options, deleteCreated).plan(selection, patterns);
+        var remaining =
+                selection.findRemaining(plan.matchCreatedObjects().or(key -> ObjectPattern.matchesAny(patterns, key)));
+        // Without --only, the selected ranges would stand for other changes.
+        var report = new RemainingChangesReport(remaining, only.isEmpty() ? ranges : List.of(), listRepeatedOptions());
+        report.toJson().forEach(terminal::emitJson);
+        return api.confirmAndExecute(terminal, plan, client, report.format());
+    }
+
+    /** Leaves out the options that discard data, because the user has chosen them only for the selected changes. */
+    private List<String> listRepeatedOptions() {
+        var options = new ArrayList<>(api.toArguments());
+        options.addAll(decryption.toArguments());
+        options.addAll(keys.toArguments());
+        if (from != null) {
+            options.add("--from=" + from);
+        }
+        if (only.isEmpty()) { excludes.forEach(pattern -> options.add("--exclude=" + pattern)); }
+        return options;
+
     }
 }

@@ -13,9 +13,11 @@ import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.core.wal.ReplayLogWriter;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
 import dev.runbook.etcd.objects.history.ChangeGroup;
+import dev.runbook.etcd.objects.history.ChangeSelection;
 import dev.runbook.etcd.objects.history.ChangeSummarizer;
 import dev.runbook.etcd.objects.history.ObjectChange;
 import dev.runbook.etcd.objects.history.ObjectPathArgument;
+import dev.runbook.etcd.objects.history.RevisionRange;
 import dev.runbook.etcd.objects.lookup.CompletedHistory;
 import dev.runbook.etcd.objects.search.SnapshotHistory;
 import dev.runbook.etcd.objects.search.SnapshotIndexCache;
@@ -433,13 +435,11 @@ class UndeleteFromHistoryTest {
                 """);
     }
 
-    private record Revisions(long first, long last) {}
-
-    private static Revisions runAccident(String script) throws IOException {
+    private static RevisionRange runAccident(String script) throws IOException {
         advanceTime();
         long before = readRevision();
         cluster.runShell(script);
-        return new Revisions(before + 1, readRevision());
+        return new RevisionRange(before + 1, readRevision());
     }
 
     private static long readRevision() throws IOException {
@@ -485,22 +485,25 @@ class UndeleteFromHistoryTest {
 
     private static Undone undo(ChangeGroup row, boolean deleteCreated, boolean overwrite) throws Exception {
         var undone =
-                undo(new Revisions(row.first().revision(), row.last().revision()), deleteCreated, overwrite, false);
+                undo(new RevisionRange(row.first().revision(), row.last().revision()), deleteCreated, overwrite, false);
         assertThat(undone.plan().unrecoverable()).isEmpty();
         return undone;
     }
 
-    private static Undone undo(Revisions revisions, boolean deleteCreated, boolean overwrite, boolean dropUnknownFields)
+    private static Undone undo(
+            RevisionRange revisions, boolean deleteCreated, boolean overwrite, boolean dropUnknownFields)
             throws Exception {
         try (var current = SnapshotFile.open(cluster.saveSnapshot());
                 var client = connect()) {
+            var history = new InferredHistory(readLog(), Optional.of(current.read()));
+            var encryption = Optional.of(EncryptionConfiguration.parse(ENCRYPTION));
             var plan = new UndoPlanner(
-                            new InferredHistory(readLog(), Optional.of(current.read())),
-                            Optional.of(EncryptionConfiguration.parse(ENCRYPTION)),
+                            history,
+                            encryption,
                             client,
                             new UndeleteOptions(false, overwrite, Optional.empty(), false, dropUnknownFields, false),
                             deleteCreated)
-                    .plan(revisions.first(), revisions.last(), "");
+                    .plan(new ChangeSelection(history, encryption, List.of(revisions), ""), List.of());
             return new Undone(plan, UndeleteExecutor.execute(plan, client, Duration.ZERO, _ -> {}));
         }
     }

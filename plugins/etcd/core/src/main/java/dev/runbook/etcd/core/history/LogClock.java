@@ -130,6 +130,13 @@ public final class LogClock {
         return new Interval(toTime(times.floorEntry(index)), toTime(times.higherEntry(index)));
     }
 
+    /** Returns whether less than the given time passed between two changes. Returns false if a time is unknown. */
+    public boolean isWithin(Duration pause, LoggedChange earlier, LoggedChange later) {
+        var start = estimate(earlier.index()).earliest();
+        var end = estimate(later.index()).earliest();
+        return start.isPresent() && end.isPresent() && start.get().plus(pause).isAfter(end.get());
+    }
+
     /**
      * Returns the index of each renewal after which the clock passed the given time. There is none if the time is
      * outside the log, and there are several if clocks disagreed or were set back.

@@ -3,6 +3,7 @@ package dev.runbook.etcd.core.objects;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -48,7 +49,7 @@ public final class RecreationRules {
                 removeAnnotations(fields, "pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller");
             // If the volume kept the UID of a deleted claim, Kubernetes would release the volume and delete its disk.
             case "PersistentVolume" -> removeFields(fields.at("/spec/claimRef"), "uid", "resourceVersion");
-            case "Pod" -> removeFields(fields.path("spec"), "nodeName", "ephemeralContainers");
+            case "Pod" -> stripAssignedPodFields(fields);
             case "Secret" -> stripServiceAccountToken(fields);
             case "Deployment.apps" -> removeAnnotations(fields, "deployment.kubernetes.io/revision");
             case "DaemonSet.apps" -> removeAnnotations(fields, "deprecated.daemonset.template.generation");
@@ -126,6 +127,27 @@ public final class RecreationRules {
             for (JsonNode labelled : new JsonNode[] {fields, spec.path("template")}) {
                 if (labelled.path("metadata").path("labels") instanceof ObjectNode labels) {
                     labels.remove(JOB_LABELS);
+                }
+            }
+        }
+    }
+
+    /** Removes what Kubernetes adds to a Pod, and refuses in a new Pod if it is outdated or would be added twice. */
+    private static void stripAssignedPodFields(JsonNode pod) {
+        removeFields(pod.path("spec"), "nodeName", "ephemeralContainers", "priority", "preemptionPolicy", "overhead");
+        removeMergedExpressions(pod, "matchLabelKeys", "In");
+        removeMergedExpressions(pod, "mismatchLabelKeys", "NotIn");
+    }
+
+    /** The API server turns each label key of an affinity term or a spread constraint into an expression of its selector. */
+    private static void removeMergedExpressions(JsonNode pod, String field, String operator) {
+        for (var term : pod.path("spec").findParents(field)) {
+            if (term.at("/labelSelector/matchExpressions") instanceof ArrayNode expressions) {
+                for (var key : term.path(field)) {
+                    var merged =
+                            expressions.objectNode().put("operator", operator).set("key", key);
+                    merged.putArray("values").add(pod.at("/metadata/labels").path(key.asString("")));
+                    expressions.removeIf(merged::equals);
                 }
             }
         }

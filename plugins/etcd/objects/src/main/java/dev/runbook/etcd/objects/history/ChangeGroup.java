@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 /** Changes that a user perceives as one event, together with the deletions that they caused. */
 public final class ChangeGroup {
     private static final int MAX_KEYS = 20;
+    private static final Comparator<ObjectChange> BY_REVISION =
+            Comparator.comparingLong(each -> each.change().revision());
 
     /** The clients that may have changed any object, in addition to the object's oldest field manager. */
     private static final Set<String> GENERAL_CLIENTS = Set.of("kubectl", "runbook");
@@ -45,6 +47,50 @@ public final class ChangeGroup {
     void addConsequence(ObjectChange deletion) {
         consequences.add(deletion);
         last = deletion.change();
+    }
+
+    /** Adds the changes of a group that began later. */
+    void addAll(ChangeGroup later) {
+        changes.addAll(later.changes);
+        changes.sort(BY_REVISION);
+        consequences.addAll(later.consequences);
+        consequences.sort(BY_REVISION);
+        latestByKey.putAll(later.latestByKey);
+        client = client.isEmpty() ? later.client : client;
+        last = later.last.revision() > last.revision() ? later.last : last;
+    }
+
+    /** Returns the changes and their consequences. */
+    List<ObjectChange> listAll() {
+        return Stream.concat(changes.stream(), consequences.stream()).toList();
+    }
+
+    /** Returns the changes, and the consequences that no controller would repair. */
+    List<ObjectChange> listPrincipalChanges() {
+        var principal = new ArrayList<>(changes);
+        for (var deletion : consequences) {
+            if (ChangeSummarizer.DATA_RESOURCES.contains(
+                            deletion.change().object().resource())
+                    || !ObjectState.of(deletion.lastValue()).controlled()) {
+                principal.add(deletion);
+            }
+        }
+        return principal;
+    }
+
+    /** Returns the revision of the last request that deleted or changed an object, or 0. */
+    long findLastDamagingRevision() {
+        for (var each : changes.reversed()) {
+            if (each.type() != ObjectChange.Type.CREATED) {
+                return each.change().revision();
+            }
+        }
+        return 0;
+    }
+
+    /** Returns whether {@code runbook} made the changes. */
+    boolean isUndo() {
+        return client.equals("runbook");
     }
 
     void extendTo(LoggedChange change) {
@@ -150,7 +196,11 @@ public final class ChangeGroup {
 
     /** Returns the revisions as {@code FIRST-LAST}, or the only revision. */
     public String formatRange() {
-        return first().revision() + (last.revision() == first().revision() ? "" : "-" + last.revision());
+        return range().toString();
+    }
+
+    public RevisionRange range() {
+        return new RevisionRange(first().revision(), last.revision());
     }
 
     /** Describes the changes without any value that may be secret. The text may contain control characters. */

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,6 +27,7 @@ import java.util.function.Predicate;
 /**
  * Groups a stream of changes into the events that a user would look for. etcd does not record who made a request, so
  * changes form a group if they are close in time and their field managers do not show different clients.
+ * {@link RelatedGroupMerger} then joins the groups whose deletions are related, across longer pauses.
  */
 public final class ChangeSummarizer implements Consumer<LoggedChange> {
     /** The field managers of Kubernetes itself, which writes only in response to other changes or to restarts. */
@@ -43,7 +45,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
             Set.of("ipaddresses", "ranges", "volumeattachments", "csinodes");
 
     /** The resources whose content a controlling owner may be unable to create again. */
-    private static final Set<String> DATA_RESOURCES = Set.of("configmaps", "secrets", "persistentvolumeclaims");
+    static final Set<String> DATA_RESOURCES = Set.of("configmaps", "secrets", "persistentvolumeclaims");
 
     /** Changes form a group if they are less than this far apart. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
@@ -166,6 +168,13 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
 
     /** Returns the groups that start at or before the last revision, newest first. */
     public List<ChangeGroup> buildGroups() {
+        return buildAllGroups().reversed().stream()
+                .filter(group -> group.first().revision() <= lastRevision)
+                .toList();
+    }
+
+    /** Returns the groups of all examined changes, oldest first. */
+    List<ChangeGroup> buildAllGroups() {
         var examined = changes.stream().map(this::decrypt).map(ObjectChange::of).toList();
         var series = findSeries(examined);
         var groups = new ArrayList<ChangeGroup>();
@@ -173,6 +182,8 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
         var owners = new HashMap<String, ChangeGroup>();
         var containers = new HashMap<RegistryKey, ChangeGroup>();
         var deletedKeys = new HashSet<String>();
+        var deletionStarts = new HashMap<String, Long>();
+        var deletionEnds = new HashMap<Long, Long>();
         for (var next : examined) {
             var change = next.change();
             var object = change.object();
@@ -187,6 +198,10 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
                 // The deletion was already counted when it began.
                 if (change.kind() == LoggedChange.Kind.DELETION) {
                     Optional.ofNullable(containers.remove(object)).ifPresent(group -> group.extendTo(change));
+                    var start = deletionStarts.remove(change.key());
+                    if (start != null) {
+                        deletionEnds.put(start, change.revision());
+                    }
                 }
             } else if (next.type() == ObjectChange.Type.DELETED && (cause != null || !isHidden(next, state))) {
                 var group = cause == null ? addToGroup(groups, next) : cause;
@@ -194,6 +209,9 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
                     cause.addConsequence(next);
                 }
                 deletedKeys.add(change.key());
+                if (state.terminating()) {
+                    deletionStarts.put(change.key(), change.revision());
+                }
                 if (!state.uid().isEmpty()) {
                     owners.put(state.uid(), group);
                 }
@@ -217,19 +235,30 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
                 }
             }
         }
-        return groups.reversed().stream()
-                .filter(group -> group.first().revision() <= lastRevision)
-                .toList();
+        return detail == Detail.ALL ? groups : new RelatedGroupMerger(clock, deletionEnds).merge(groups);
+    }
+
+    /** Returns the newest examined change of each of the given keys, with decrypted values. */
+    Map<String, LoggedChange> findNewestChanges(Set<String> keys) {
+        var newest = new HashMap<String, LoggedChange>();
+        for (var change : changes.reversed()) {
+            if (keys.contains(change.key())) {
+                newest.computeIfAbsent(change.key(), _ -> decrypt(change));
+            }
+        }
+        return newest;
     }
 
     /** Returns the newest group that deleted or changed objects. Ignores changes that controllers made shortly after that group. */
     public Optional<ChangeGroup> findProbableAccident(List<ChangeGroup> newestFirst) {
         var candidates = newestFirst.stream()
                 .filter(group -> !group.onlyCreates() && !group.isRepetitive())
+                .sorted(Comparator.comparingLong(ChangeGroup::findLastDamagingRevision)
+                        .reversed())
                 .toList();
         return candidates.stream()
                 .filter(group -> group.isSuspect()
-                        && isWithin(
+                        && clock.isWithin(
                                 MAX_REACTION_TIME,
                                 group.last(),
                                 candidates.getFirst().first()))
@@ -272,13 +301,14 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
         for (var next : examined) {
             if (next.fields().orElse(List.of()).isEmpty()
                     || next.manager().isEmpty()
-                    || next.manager().equals("runbook")) {
+                    || next.manager().equals("runbook")
+                    || next.isRemoval()) {
                 continue;
             }
             var writes = open.computeIfAbsent(List.of(next.change().key(), next.manager()), _ -> new ArrayList<>());
             // A person may well run the same kubectl command several times within minutes.
             var pause = next.client().equals("kubectl") ? MAX_PAUSE : MAX_REPETITION_PAUSE;
-            if (!writes.isEmpty() && !isWithin(pause, writes.getLast().change(), next.change())) {
+            if (!writes.isEmpty() && !clock.isWithin(pause, writes.getLast().change(), next.change())) {
                 writes.clear();
             }
             writes.add(next);
@@ -301,7 +331,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
                 .findFirst()
                 .or(() -> groups.reversed().stream()
                         .limit(detail == Detail.ALL ? 0 : OPEN_GROUPS)
-                        .filter(earlier -> isWithin(MAX_PAUSE, earlier.findStartOfPause(next), change)
+                        .filter(earlier -> clock.isWithin(MAX_PAUSE, earlier.findStartOfPause(next), change)
                                 && earlier.canHaveSameClient(next))
                         .findFirst()
                         .filter(earlier -> !earlier.isSupersededBy(next)))
@@ -311,13 +341,6 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
         }
         group.add(next);
         return group;
-    }
-
-    private boolean isWithin(Duration pause, LoggedChange earlier, LoggedChange later) {
-        return clock.estimate(earlier.index())
-                .earliest()
-                .flatMap(start -> clock.estimate(later.index()).earliest().filter(start.plus(pause)::isAfter))
-                .isPresent();
     }
 
     private LoggedChange decrypt(LoggedChange change) {

@@ -56,6 +56,23 @@ public sealed interface HistoryJsonOutput extends JsonOutputRecord.PluginJsonOut
             List<String> undo)
             implements HistoryJsonOutput {}
 
+    @Doc("A group of changes that an undo leaves in effect, and that may belong to the same accident.")
+    record RemainingChange(
+            @Doc("The revision of the first change in the group.")
+            long revision,
+
+            @Doc("The revision of the last change in the group.")
+            long lastRevision,
+
+            @Doc("Whether the objects are related to the undone objects, rather than only changed at a similar time.")
+            boolean related,
+
+            @Doc("The etcd keys whose changes remain.") List<String> keys,
+
+            @Doc("The command that also undoes these changes.")
+            String undo)
+            implements HistoryJsonOutput {}
+
     @Doc("A difference between a backup and the one before it. The newest change comes first.")
     record BackupChange(
             String backup,

@@ -99,6 +99,12 @@ public record ObjectChange(LoggedChange change, Type type, String manager, Optio
                 : change.previousValue().orElse(MemorySegment.NULL);
     }
 
+    /** Returns whether the change deletes the object, or marks a Helm release for deletion. */
+    boolean isRemoval() {
+        return type == Type.DELETED
+                || (type == Type.CHANGED && HelmRecord.isUninstallMark(change.object(), change.value()));
+    }
+
     /** Returns the program that made the change. kubectl has a field manager for each of its commands. */
     String client() {
         return manager.startsWith("kubectl") ? "kubectl" : manager;

@@ -126,7 +126,7 @@ public final class ApiClient implements AutoCloseable {
         } catch (IOException | GeneralSecurityException | RuntimeException invalid) {
             // The parser's message can quote a line that contains a credential.
             throw new UndeleteException(
-                    "admin.conf on " + host + " does not embed a usable CA, client certificate and key",
+                    "the kubeconfig on " + host + " does not embed a usable CA, client certificate and key",
                     "pass --kubeconfig FILE");
         }
     }
@@ -149,6 +149,21 @@ public final class ApiClient implements AutoCloseable {
         } catch (ApiException unusable) {
             return false;
         }
+    }
+
+    /** Returns whether the credentials lack the permission to read the namespace that identifies the cluster. */
+    public boolean isForbidden() {
+        try {
+            getJsonWithRetries("/api/v1/namespaces/kube-system");
+            return false;
+        } catch (ApiException e) {
+            return e.code() == 403;
+        }
+    }
+
+    public boolean hasClusterRoleBinding(String name) throws ApiException {
+        return get(ApiObject.identify("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", "", name))
+                .isPresent();
     }
 
     /** Names the API server, and the kubeconfig context if one is used. */
@@ -186,6 +201,11 @@ public final class ApiClient implements AutoCloseable {
         return live;
     }
 
+    /** Returns all objects of a kind in a namespace, which is empty for a cluster-scoped kind. */
+    List<ApiObject> list(String apiVersion, String kind, String namespace) throws ApiException {
+        return listObjectsOfSameKind(ApiObject.identify(apiVersion, kind, namespace, ""));
+    }
+
     /** Returns all objects with the kind and namespace of the given object. */
     private List<ApiObject> listObjectsOfSameKind(ApiObject sample) throws ApiException {
         var objects = new ArrayList<ApiObject>();
@@ -212,11 +232,12 @@ public final class ApiClient implements AutoCloseable {
      * The query parameters of a Kubernetes API write request.
      *
      * @param dropUnknownFields whether the API server ignores unknown fields instead of rejecting them
+     * @param dryRun whether the API server only checks the request, and stores nothing
      */
-    record WriteOptions(String fieldManager, boolean dropUnknownFields) {
+    record WriteOptions(String fieldManager, boolean dropUnknownFields, boolean dryRun) {
         String toQuery() {
             return "?fieldManager=" + urlEncode(fieldManager) + "&fieldValidation="
-                    + (dropUnknownFields ? "Ignore" : "Strict");
+                    + (dropUnknownFields ? "Ignore" : "Strict") + (dryRun ? "&dryRun=All" : "");
         }
     }
 

@@ -6,6 +6,7 @@ import dev.runbook.etcd.core.objects.UnstructuredObject;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -15,6 +16,16 @@ import tools.jackson.databind.node.ObjectNode;
 public record ApiObject(ObjectNode fields) {
     static final String CLAIM = "PersistentVolumeClaim";
     static final String VOLUME = "PersistentVolume";
+
+    /** Returns an object that has only an identity, for use in a read request. */
+    static ApiObject identify(String apiVersion, String kind, String namespace, String name) {
+        var fields = JsonNodeFactory.instance
+                .objectNode()
+                .put("apiVersion", apiVersion)
+                .put("kind", kind);
+        fields.putObject("metadata").put("namespace", namespace).put("name", name);
+        return new ApiObject(fields);
+    }
 
     String getText(String pointer) {
         return fields.at(pointer).asString("");
@@ -98,6 +109,25 @@ public record ApiObject(ObjectNode fields) {
 
     boolean isBeingDeleted() {
         return !getText("/metadata/deletionTimestamp").isEmpty();
+    }
+
+    /** Returns whether this is the namespace or the CustomResourceDefinition of another object. */
+    boolean contains(ApiObject other) {
+        return isType("Namespace")
+                ? other.namespace().equals(name())
+                : stage() == RestoreStage.DEFINITIONS && other.isType(definedType());
+    }
+
+    /** Returns this object's content with the identity, the finalizers and the owners of a live object. */
+    ApiObject prepareToReplace(ApiObject live) {
+        var replacement = prepareForCreation();
+        var metadata = replacement.fields.withObjectProperty("metadata");
+        metadata.remove("finalizers");
+        metadata.setAll(live.fields
+                .withObjectProperty("metadata")
+                .deepCopy()
+                .retain("uid", "resourceVersion", "finalizers", "ownerReferences"));
+        return replacement;
     }
 
     ApiObject copy() {

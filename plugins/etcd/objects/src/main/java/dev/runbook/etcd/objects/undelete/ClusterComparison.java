@@ -74,7 +74,7 @@ final class ClusterComparison {
     /** Returns the planned action for each Kubernetes object in the backup, in execution order. */
     static List<PlannedObject> compare(
             RelatedObjects related, ApiClient client, UndeleteOptions options, Optional<NamespaceCopyMapper> copy)
-            throws UndeleteException, ApiException, InterruptedException {
+            throws ApiException, InterruptedException {
         client.clearDiscoveryCache();
         var comparison = new ClusterComparison(related, client, options, copy);
         var webhooks = comparison.findWebhooksOfMissingServices();
@@ -93,8 +93,7 @@ final class ClusterComparison {
                 .orElse(backup.object());
     }
 
-    private PlannedObject planObjectRestore(BackupObject backup, List<ApiObject> webhooks)
-            throws UndeleteException, ApiException {
+    private PlannedObject planObjectRestore(BackupObject backup, List<ApiObject> webhooks) throws ApiException {
         var object = mapToTargetNamespace(backup);
         var current = live.find(object);
         var decision = chooseRestoreAction(backup, object, current);
@@ -124,7 +123,7 @@ final class ClusterComparison {
     }
 
     private RestoreDecision chooseRestoreAction(BackupObject backup, ApiObject object, Optional<ApiObject> current)
-            throws UndeleteException, ApiException {
+            throws ApiException {
         var omission = findReasonToSkipObject(backup);
         if (omission.isPresent()) {
             return omission.get();
@@ -214,12 +213,9 @@ final class ClusterComparison {
         return new RestoreDecision(Action.CREATE, backup.relation());
     }
 
-    private RestoreDecision chooseActionForExistingObject(BackupObject backup, ApiObject object, ApiObject current)
-            throws UndeleteException {
+    private RestoreDecision chooseActionForExistingObject(BackupObject backup, ApiObject object, ApiObject current) {
         if (current.isBeingDeleted()) {
-            if (current.isType("Namespace")) {
-                throw createNamespaceTerminatingError(current);
-            }
+
             return new RestoreDecision(
                     Action.BLOCKED,
                     "the object is still being deleted (finalizers: "
@@ -256,7 +252,9 @@ final class ClusterComparison {
             return new RestoreDecision(Action.KEEP, "already exists");
         }
         // Without an earlier version, a difference is a write made after the source was read, which must be kept.
-        if (content.hasSameFields(currentContent) || (copy.isEmpty() && !source.hasEarlierVersion(backup.key()))) {
+        if (content.hasSameFields(currentContent)
+                || (copy.isEmpty() && !source.hasEarlierVersion(backup.key()))
+                || (!options.allowOtherCluster() && DryRun.isEquivalent(client, object, current, includeStatus))) {
             return new RestoreDecision(Action.KEEP, "already exists");
         }
         return options.overwrite()
@@ -269,24 +267,6 @@ final class ClusterComparison {
                 .anyMatch(each ->
                         each.object().uid().equals(ownerReference.path("uid").asString(""))
                                 && findReasonToSkipObject(each).isPresent());
-    }
-
-    private static UndeleteException createNamespaceTerminatingError(ApiObject namespace) {
-        var obstacles = namespace
-                .fields()
-                .at("/status/conditions")
-                .valueStream()
-                .filter(condition -> condition.path("status").asString("").equals("True"))
-                .map(condition -> condition.path("message").asString(""))
-                .toList();
-        return obstacles.isEmpty()
-                ? new UndeleteException(
-                        namespace + " is still being deleted", "run this command again when the namespace is gone")
-                : new UndeleteException(
-                        namespace + " is still being deleted: " + String.join(". ", obstacles),
-                        "run this command again when the namespace is gone. If the operator that handles a finalizer"
-                                + " was also deleted, the deletion cannot finish. In that case, reinstall the operator"
-                                + " in a different namespace, or remove the finalizer from the remaining objects");
     }
 
     private RestoreDecision chooseActionForReboundClaim(ApiObject claim, String oldVolumeName) {

@@ -32,11 +32,11 @@ public record ObjectSelection(
     }
 
     boolean isIncluded(RegistryKey key) {
-        return includes.isEmpty() || includes.stream().anyMatch(pattern -> pattern.matches(key));
+        return includes.isEmpty() || ObjectPattern.matchesAny(includes, key);
     }
 
     boolean isExcluded(RegistryKey key) {
-        return excludes.stream().anyMatch(pattern -> pattern.matches(key));
+        return ObjectPattern.matchesAny(excludes, key);
     }
 
     boolean matchesMetadata(ApiObject object) {

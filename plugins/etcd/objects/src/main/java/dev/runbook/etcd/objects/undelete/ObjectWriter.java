@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
  * temporary failure, the next attempt continues with the request that failed.
  */
 final class ObjectWriter {
-    private static final Pattern NODE_PORT_FIELD = Pattern.compile("spec\\.ports\\[(\\d+)]\\.nodePort");
+    static final Pattern NODE_PORT_FIELD = Pattern.compile("spec\\.ports\\[(\\d+)]\\.nodePort");
 
     private static final String CHANGED_AFTER_PLANNING =
             "another client changed the object after planning; run the command again for a new plan";
@@ -66,7 +66,7 @@ final class ObjectWriter {
                 .map(entry -> entry.path("manager").asString(""))
                 .filter(name -> !name.isEmpty() && planned.action() == Action.CREATE)
                 .findFirst();
-        this.options = new ApiClient.WriteOptions(manager.orElse("runbook"), dropUnknownFields);
+        this.options = new ApiClient.WriteOptions(manager.orElse("runbook"), dropUnknownFields, false);
         if (planned.action() == Action.CREATE
                 && desired.isType("Service")
                 && desired.fields().get("spec") instanceof ObjectNode spec) {
@@ -113,7 +113,8 @@ final class ObjectWriter {
                 written = object;
                 isStatusPending = false;
             }
-            if (!EnumSet.of(Action.RELEASE_VOLUME, Action.REVERT, Action.DELETE).contains(planned.action())) {
+            if (!EnumSet.of(Action.RETAIN_VOLUME, Action.RELEASE_VOLUME, Action.REVERT, Action.DELETE)
+                    .contains(planned.action())) {
                 if (planned.object().ownerReferences().stream()
                         .anyMatch(
                                 owner -> awaitedUids.contains(owner.path("uid").asString("")))) {
@@ -155,6 +156,7 @@ final class ObjectWriter {
                 client.delete(readObjectIfUnchanged());
                 yield planned.object();
             }
+            case RETAIN_VOLUME -> retainPersistentVolume();
             case RELEASE_VOLUME -> releasePersistentVolume();
             case LINK_OWNERS -> readObjectIfUnchanged();
             case KEEP, SKIP, OMIT, BLOCKED ->
@@ -239,14 +241,13 @@ final class ObjectWriter {
     }
 
     private ApiObject overwriteObject(ApiObject current) throws ApiException {
-        var replacement = desired.copy();
-        var metadata = replacement.fields().withObjectProperty("metadata");
-        metadata.remove("finalizers");
-        metadata.setAll(current.fields()
-                .withObjectProperty("metadata")
-                .deepCopy()
-                .retain("uid", "resourceVersion", "finalizers", "ownerReferences"));
-        return client.replace(replacement, options);
+        return client.replace(planned.object().prepareToReplace(current), options);
+    }
+
+    private ApiObject retainPersistentVolume() throws ApiException {
+        var patch = JsonNodeFactory.instance.objectNode();
+        patch.putObject("spec").put("persistentVolumeReclaimPolicy", "Retain");
+        return client.patch(planned.object(), "", patch, options);
     }
 
     private ApiObject releasePersistentVolume() throws ApiException {
@@ -381,6 +382,13 @@ final class ObjectWriter {
                     Outcome.FAILED,
                     "the object was written, but cannot be read back: "
                             + failure.get().describe());
+        }
+        if (planned.action() == Action.RETAIN_VOLUME) {
+            return live.find(response)
+                            .filter(ClusterComparison::hasRetainReclaimPolicy)
+                            .isPresent()
+                    ? toResult(Outcome.CHANGED, planned.reason())
+                    : toResult(Outcome.FAILED, "the volume is gone, or another client has set its reclaim policy back");
         }
         var current =
                 live.find(response).filter(object -> object.uid().equals(response.uid()) && !object.isBeingDeleted());

@@ -17,6 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param live the object in the cluster at the time of planning
  * @param reason why the action was chosen, or an empty string for a missing object that the user selected
  * @param notes consequences that the user must know before confirming
+ * @param caveat an obstacle that may be gone by the time of the write, or an empty string
  * @param restoresStatus whether the status from the backup is written
  */
 public record PlannedObject(
@@ -26,9 +27,21 @@ public record PlannedObject(
         RestoreStage stage,
         String reason,
         List<String> notes,
+        String caveat,
         boolean restoresStatus) {
     public PlannedObject {
         notes = List.copyOf(notes);
+    }
+
+    PlannedObject(
+            ApiObject object,
+            Optional<ApiObject> live,
+            Action action,
+            RestoreStage stage,
+            String reason,
+            List<String> notes,
+            boolean restoresStatus) {
+        this(object, live, action, stage, reason, notes, "", restoresStatus);
     }
 
     /** The action that {@code runbook undelete} takes for a Kubernetes object. */
@@ -45,6 +58,8 @@ public record PlannedObject(
          * it.
          */
         RELEASE_VOLUME,
+        /** Sets the reclaim policy of a PersistentVolume to Retain, because its claim is about to go. */
+        RETAIN_VOLUME,
         /** Adds the owner references that an interrupted {@code runbook undelete} did not restore. */
         LINK_OWNERS,
         /** Leaves a Kubernetes object that already exists in the cluster unchanged. */
@@ -61,7 +76,7 @@ public record PlannedObject(
 
         public boolean changesCluster() {
             return switch (this) {
-                case CREATE, OVERWRITE, REVERT, DELETE, RELEASE_VOLUME, LINK_OWNERS -> true;
+                case CREATE, OVERWRITE, REVERT, DELETE, RETAIN_VOLUME, RELEASE_VOLUME, LINK_OWNERS -> true;
                 case KEEP, SKIP, OMIT, BLOCKED -> false;
             };
         }
@@ -75,7 +90,29 @@ public record PlannedObject(
                 stage,
                 reason,
                 Stream.concat(Stream.of(note), notes.stream()).toList(),
+                caveat,
                 restoresStatus);
+    }
+
+    PlannedObject withCaveat(String obstacle) {
+        return new PlannedObject(object, live, action, stage, reason, notes, obstacle, restoresStatus);
+    }
+
+    /** Returns this object as blocked, without the notes about a write that no longer happens. */
+    PlannedObject block(String obstacle) {
+        return new PlannedObject(
+                object,
+                live,
+                Action.BLOCKED,
+                stage,
+                obstacle,
+                action.changesCluster() ? List.of() : notes,
+                restoresStatus);
+    }
+
+    boolean isBlockedByDeletion() {
+        return action == Action.BLOCKED
+                && live.filter(ApiObject::isBeingDeleted).isPresent();
     }
 
     /** The YAML of an object before and after it is overwritten, with Secret values hidden. */

@@ -153,12 +153,13 @@ public final class RelatedObjects {
     }
 
     /** Collects the objects with the given etcd keys and their dependencies, in the Kubernetes cluster to which {@code sample} belongs. */
-    static RelatedObjects collectKeys(ObjectSource source, List<String> keys, String sample)
+    static RelatedObjects collectKeys(
+            ObjectSource source, List<String> keys, String sample, List<ObjectPattern> excludes)
             throws IOException, InvalidSnapshotException {
         var targets =
                 keys.stream().map(ObjectPathArgument::parseObjectOrNamespace).toList();
         var related = new RelatedObjects(
-                source, new ObjectSelection(targets, Optional.empty(), Optional.empty(), List.of(), List.of()));
+                source, new ObjectSelection(targets, Optional.empty(), Optional.empty(), List.of(), excludes));
         related.indexObjectsOfTargetCluster(
                 source.loadIndex(),
                 Stream.concat(Stream.of(sample), keys.stream()).toList());

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Restores deleted Kubernetes objects in dependency order, one stage at a time. The objects of a stage are written
@@ -130,10 +131,7 @@ public final class UndeleteExecutor {
 
     private void markDependentObjectsAsFailed(ApiObject container) {
         for (var writer : writers) {
-            var object = writer.planned().object();
-            if (container.isType("Namespace")
-                    ? object.namespace().equals(container.name())
-                    : container.stage() == RestoreStage.DEFINITIONS && object.isType(container.definedType())) {
+            if (container.contains(writer.planned().object())) {
                 writer.fail(container + " was not restored");
             }
         }
@@ -259,7 +257,8 @@ public final class UndeleteExecutor {
                 results.add(new ObjectResult(
                         planned.object().toString(),
                         planned.action() == Action.BLOCKED ? Outcome.FAILED : Outcome.SKIPPED,
-                        planned.reason()));
+                        Stream.concat(Stream.of(planned.reason()), planned.notes().stream())
+                                .collect(Collectors.joining("; "))));
             }
         }
         plan.unreadable()

@@ -1,6 +1,9 @@
 package dev.runbook.etcd.objects.undelete;
 
+import dev.runbook.etcd.core.objects.RegistryKey;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +37,16 @@ public record UndeletePlan(
         return objects.stream()
                 .filter(object -> object.action().changesCluster())
                 .toList();
+    }
+
+    /** Returns a test for whether the plan creates the object with a given key. */
+    public Predicate<RegistryKey> matchCreatedObjects() {
+        var byName = objects.stream()
+                .filter(each -> each.action() == PlannedObject.Action.CREATE)
+                .map(PlannedObject::object)
+                .collect(Collectors.groupingBy(ApiObject::name));
+        return key -> byName.getOrDefault(key.name(), List.of()).stream()
+                .anyMatch(object -> key.isKind(object.kind()) && key.namespace().equals(object.namespace()));
     }
 
     public boolean hasBlockedObjects() {

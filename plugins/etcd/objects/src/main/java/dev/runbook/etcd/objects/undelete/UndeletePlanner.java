@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses a backup and compares it with the cluster. Planning only reads from the API server and never sends it data
- * from the backup.
+ * Chooses a backup and compares it with the cluster. Planning changes nothing, and sends no data from the backup
+ * to another cluster.
  */
 public record UndeletePlanner(
         SnapshotHistory history, ApiClient client, ObjectSelection selection, UndeleteOptions options) {
@@ -142,7 +142,7 @@ public record UndeletePlanner(
                 warnings.add("--exclude " + pattern.text() + " matches no object");
             }
         }
-        var objects = ClusterComparison.compare(related, client, options, copy);
+        var objects = PlanReview.review(ClusterComparison.compare(related, client, options, copy), client, options);
         return new UndeletePlan(
                 related.source().describe(),
                 client.describeCluster(),

@@ -12,10 +12,11 @@ import dev.runbook.etcd.core.objects.RestoreStage;
 import dev.runbook.etcd.core.objects.StoredObject;
 import dev.runbook.etcd.core.objects.UnstructuredObject;
 import dev.runbook.etcd.core.snapshot.KeyspaceView;
-import dev.runbook.etcd.objects.history.ChangeGroup;
+import dev.runbook.etcd.objects.history.ChangeSelection;
 import dev.runbook.etcd.objects.history.ChangeSummarizer;
 import dev.runbook.etcd.objects.history.FieldChanges;
 import dev.runbook.etcd.objects.history.ObjectChange;
+import dev.runbook.etcd.objects.history.RevisionRange;
 import dev.runbook.etcd.objects.search.ObjectIndexEntry;
 import dev.runbook.etcd.objects.undelete.PlannedObject.Action;
 import java.io.IOException;
@@ -40,7 +41,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Plans the reversal of the changes in a range of revisions. Planning only reads from the API server. */
+/** Plans the reversal of the changes in a range of revisions. Planning changes nothing. */
 public final class UndoPlanner {
     /** The programs that apply their own copy of an object again, by a prefix of their field managers, labels and annotations. */
     private static final Map<String, String> RECONCILERS = new TreeMap<>(Map.of(
@@ -76,24 +77,33 @@ public final class UndoPlanner {
     }
 
     /**
-     * Builds the plan. If both revisions belong to the group that starts at the first one, only that group is undone,
-     * because other clients may have written in between. Otherwise, all groups in the range are undone.
+     * Builds the plan.
      *
-     * @param only the namespace, the object or the prefix of keys whose changes are undone, or an empty string
+     * @param excludes the objects to leave as they are, even if other objects depend on them
      */
-    public UndeletePlan plan(long first, long last, String only)
+    public UndeletePlan plan(ChangeSelection selection, List<ObjectPattern> excludes)
             throws IOException, InvalidSnapshotException, InterruptedException {
-        var byKey = selectChanges(first, last, only).stream()
-                .sorted(Comparator.comparingLong(each -> each.change().revision()))
+        if (!selection.emptyRanges().isEmpty()) {
+            var empty = selection.emptyRanges().getFirst();
+            throw new UndeleteException(
+                    "no object was changed in revisions " + empty.first() + " to " + empty.last()
+                            + ". The history covers " + history.describe(),
+                    "take a range from `runbook history`. For a change that only the history of one object shows, pass --only OBJECT");
+        }
+        warnings.addAll(selection.listWarnings(key -> ObjectPattern.matchesAny(excludes, key)));
+        var byKey = selection.changes().stream()
                 .collect(Collectors.groupingBy(each -> each.change().key(), TreeMap::new, Collectors.toList()));
         var source = readSurroundings(byKey.keySet());
         var deleted = new ArrayList<String>();
+        var excluded = new ArrayList<String>();
         var existing = new LinkedHashMap<ApiObject, List<ObjectChange>>();
         for (var changes : byKey.values()) {
             var newest = changes.getLast();
             var key = newest.change().keyAsText();
             boolean isNew = changes.getFirst().type() == ObjectChange.Type.CREATED;
-            if (newest.type() != ObjectChange.Type.DELETED) {
+            if (ObjectPattern.matchesAny(excludes, newest.change().object())) {
+                excluded.add(newest.change().object().toString());
+            } else if (newest.type() != ObjectChange.Type.DELETED) {
                 ObjectChange.decode(newest.lastValue())
                         .filter(fields ->
                                 new UnstructuredObject(fields, List.of()).matchesRegistryKey(RegistryKey.of(key)))
@@ -112,7 +122,12 @@ public final class UndoPlanner {
         var related = RelatedObjects.collectKeys(
                 source,
                 deleted,
-                byKey.firstEntry().getValue().getFirst().change().keyAsText());
+                byKey.firstEntry().getValue().getFirst().change().keyAsText(),
+                excludes);
+        requireMatches(excludes, selection, related);
+        if (!excluded.isEmpty()) {
+            warnings.add("--exclude leaves out " + String.join(", ", excluded));
+        }
         var mismatch =
                 UndeletePlanner.findClusterIdentityMismatch(client, related.findSystemNamespace(), "the history");
         if (mismatch.isPresent()) {
@@ -138,53 +153,28 @@ public final class UndoPlanner {
                 .thenComparing(each -> each.object().toString()));
         warnOfReconcilers(objects);
         return new UndeletePlan(
-                "the state before revision " + first,
+                "the state before revision "
+                        + RevisionRange.span(selection.ranges()).first(),
                 client.describeCluster(),
-                objects,
+                PlanReview.review(objects, client, options),
                 List.of(),
                 unrecoverable,
                 warnings,
                 options.dropUnknownFields());
     }
 
-    private List<ObjectChange> selectChanges(long first, long last, String only)
-            throws InvalidSnapshotException, UndeleteException {
-        var summary = ChangeSummarizer.read(history, only, false, encryption, first, last);
-        Predicate<ObjectChange> isInRange =
-                each -> first <= each.change().revision() && each.change().revision() <= last;
-        var groups = summary.buildGroups().stream()
-                .filter(group -> listAll(group).anyMatch(isInRange))
-                .toList();
-        var row = groups.stream()
-                .filter(group -> group.first().revision() == first
-                        && (group.last().revision() == last
-                                || listAll(group).anyMatch(each -> each.change().revision() == last)))
-                .findFirst();
-        var selected = new ArrayList<ObjectChange>();
-        for (var group : groups) {
-            if (row.isPresent() && !row.get().equals(group)) {
-                warnings.add(
-                        "keeping another change in this range: " + group.describe() + " (" + group.formatRange() + ")");
-            } else if (group.changes().stream().allMatch(isInRange)) {
-                // Controllers may have deleted more objects since the range was printed.
-                listAll(group).forEach(selected::add);
-            } else {
-                listAll(group).filter(isInRange).forEach(selected::add);
-                warnings.add("the range covers only a part of this change: " + group.describe() + " ("
-                        + group.formatRange() + ")");
+    /** A misspelled pattern must not lead to the change of an object that the user wants to leave out. */
+    private static void requireMatches(List<ObjectPattern> excludes, ChangeSelection selection, RelatedObjects related)
+            throws UndeleteException {
+        for (var pattern : excludes) {
+            if (!related.hasExcludedObjectMatching(pattern)
+                    && selection.changes().stream()
+                            .noneMatch(each -> pattern.matches(each.change().object()))) {
+                throw new UndeleteException(
+                        "--exclude " + pattern.text() + " matches no object of this change",
+                        "name an object of the plan as KIND/NAMESPACE/NAME, such as secret/shop/login");
             }
         }
-        if (!selected.isEmpty()) {
-            return selected;
-        }
-        throw new UndeleteException(
-                "no object was changed in revisions " + first + " to " + last + ". The history covers "
-                        + history.describe(),
-                "take a range from `runbook history`. For a change that only the history of one object shows, pass --only OBJECT");
-    }
-
-    private static Stream<ObjectChange> listAll(ChangeGroup group) {
-        return Stream.concat(group.changes().stream(), group.consequences().stream());
     }
 
     /** Reads the objects that the changed objects may depend on: those in the same namespaces, and those in none. */
@@ -400,7 +390,8 @@ public final class UndoPlanner {
         if (!options.overwrite()
                 && FieldChanges.find(object.fields(), current.orElseThrow().fields()).stream()
                         .anyMatch(field ->
-                                !field.before().isMissingNode() || !field.path().matches("(metadata|spec)\\..*"))) {
+                                !field.before().isMissingNode() || !field.path().matches("(metadata|spec)\\..*"))
+                && !DryRun.isEquivalent(client, object, current.orElseThrow(), false)) {
             return createEntry(
                     object,
                     current,
