@@ -33,16 +33,12 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - uses: azure/setup-helm@v4
-        with:
-          version: v4.0.0
       # The tests need Debian's packages. They start their own container engine, which needs the privileges and the volume.
       - name: Run the part on Debian
         env:
           PART: ${{ matrix.part }}
         run: >
           docker run --rm --init --privileged --cgroupns=host --env CI=true --env PART
-          --volume "$(command -v helm):/usr/local/bin/helm:ro"
           --volume /var/lib/docker --volume "$PWD:/runbook" --workdir /runbook
           debian:13 sh -c 'chown -R root: . && ./test --thorough "$PART"'
       - uses: actions/upload-artifact@v4

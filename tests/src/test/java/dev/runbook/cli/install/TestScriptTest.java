@@ -32,6 +32,7 @@ class TestScriptTest {
         writeScript("mvnw", PASSING_MAVEN);
         writeScript("bin/id", "echo 0");
         writeScript("fleet/images/get-sops", "echo /opt/sops/bin");
+        writeScript("fleet/images/get-helm", "echo /opt/helm/bin");
         writeScript("fleet/images/get-kubernetes", "echo /opt/kubernetes/bin");
         write("module/RestoreTest.java", tag("kubernetes") + tag("smoke"));
         write("module/UpgradeTest.java", tag("kubernetes"));

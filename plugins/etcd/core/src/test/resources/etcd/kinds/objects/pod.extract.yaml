@@ -121,4 +121,3 @@ spec:
     operator: Exists
     effect: NoExecute
     tolerationSeconds: 0
-  priority: 0

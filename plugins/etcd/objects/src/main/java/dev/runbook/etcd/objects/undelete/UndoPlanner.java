@@ -22,6 +22,7 @@ import dev.runbook.etcd.objects.undelete.PlannedObject.Action;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -141,8 +142,21 @@ public final class UndoPlanner {
         var live = client.getAll(List.copyOf(existing.keySet()));
         existing.forEach((object, changes) -> objects.addAll(planExistingObject(object, changes, live)));
         var planned = objects.stream().map(each -> each.object().toString()).collect(Collectors.toSet());
+        var lastValues = findEditedAndDeletedObjects(byKey.values());
         for (var each : ClusterComparison.compare(related, client, options, Optional.empty())) {
-            if (each.reason().equals(ClusterComparison.DIFFERS)) {
+            var asDeleted = lastValues.get(each.object().toString());
+            if (each.reason().equals(ClusterComparison.DIFFERS)
+                    && asDeleted != null
+                    && DryRun.isEquivalent(client, asDeleted, each.live().orElseThrow(), each.restoresStatus())) {
+                objects.add(new PlannedObject(
+                        each.object(),
+                        each.live(),
+                        Action.OVERWRITE,
+                        each.stage(),
+                        "was recreated with the changes that preceded its deletion",
+                        List.of(),
+                        each.restoresStatus()));
+            } else if (each.reason().equals(ClusterComparison.DIFFERS)) {
                 objects.add(createEntry(each.object(), each.live(), Action.BLOCKED, "conflict: " + each.reason()));
             } else if (each.action() != Action.KEEP
                     || !planned.contains(each.object().toString())) {
@@ -161,6 +175,19 @@ public final class UndoPlanner {
                 unrecoverable,
                 warnings,
                 options.dropUnknownFields());
+    }
+
+    /** Returns the last values by name. An undo of only the deletion recreates such a value, which is then no conflict. */
+    private static Map<String, ApiObject> findEditedAndDeletedObjects(Collection<List<ObjectChange>> changesByKey) {
+        var objects = new HashMap<String, ApiObject>();
+        for (var changes : changesByKey) {
+            if (changes.size() > 1 && changes.getLast().type() == ObjectChange.Type.DELETED) {
+                ObjectChange.decode(changes.getLast().lastValue())
+                        .map(ApiObject::new)
+                        .ifPresent(object -> objects.put(object.toString(), object));
+            }
+        }
+        return objects;
     }
 
     /** A misspelled pattern must not lead to the change of an object that the user wants to leave out. */

@@ -44,6 +44,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads the history of a real member that is written to as an API server would write to it. */
 @Tag("slow")
@@ -137,6 +139,67 @@ class RecordedHistoryTest {
         }
 
         assertThat(listDeletions()).map(ChangeGroup::keys).containsExactly(keys.subList(3, 4), keys.subList(0, 3));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+    'uid': 'a'                                         | 'ownerReferences': [{'uid': 'a'}]                  | 60  | 1
+    'ownerReferences': [{'uid': 'a'}]                  | 'uid': 'a'                                         | 60  | 1
+    'ownerReferences': [{'uid': 'a'}]                  | 'ownerReferences': [{'uid': 'a'}]                  | 60  | 2
+    'labels': {'helm.toolkit.fluxcd.io/name': 'a'}     | 'labels': {'helm.toolkit.fluxcd.io/name': 'a'}     | 300 | 1
+    'labels': {'helm.toolkit.fluxcd.io/name': 'a'}     | 'labels': {'helm.toolkit.fluxcd.io/name': 'a'}     | 400 | 2
+    'labels': {'app.kubernetes.io/instance': 'a'}      | 'labels': {'app.kubernetes.io/instance': 'a'}      | 60  | 1
+    'annotations': {'meta.helm.sh/release-name': 'a'}  | 'annotations': {'meta.helm.sh/release-name': 'b'}  | 60  | 2
+    """)
+    void joinsOnlyRelatedDeletionsAcrossPause(String first, String second, int seconds, int rows) throws Exception {
+        writeConfigMap("first", first);
+        writeConfigMap("second", second);
+
+        deleteConfigMapAt(100, "first");
+        deleteConfigMapAt(100 + seconds, "second");
+
+        assertThat(listDeletions()).hasSize(rows);
+    }
+
+    @Test
+    void joinsDeletionsOnlyWhileFinalizerHoldsTheFirst() throws Exception {
+        for (var name : List.of("held", "during", "after")) {
+            writeConfigMap(name, "'finalizers': []");
+        }
+        renewLease(100);
+        writeConfigMap("held", "'finalizers': ['drain'], 'deletionTimestamp': '2026-03-01T03:00:00Z'");
+
+        deleteConfigMapAt(130, "during");
+        deleteConfigMapAt(140, "held");
+        deleteConfigMapAt(160, "after");
+
+        assertThat(listDeletions()).map(ChangeGroup::count).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void joinsNothingToDeletionThatWasRepaired() throws Exception {
+        var tracking = "'labels': {'argocd.argoproj.io/instance': 'shop'}";
+        writeConfigMap("first", tracking);
+        writeConfigMap("second", tracking);
+
+        deleteConfigMapAt(100, "first");
+        writeConfigMap("first", tracking);
+        deleteConfigMapAt(130, "second");
+
+        assertThat(listDeletions()).hasSize(2);
+    }
+
+    private void writeConfigMap(String name, String metadata) throws Exception {
+        var key = "/registry/configmaps/shop/" + name;
+        var value =
+                "{'apiVersion': 'v1', 'kind': 'ConfigMap', 'metadata': {'name': '%s', %s}}".formatted(name, metadata);
+        send(key, revisions.getOrDefault(key, 0L), value.replace("'", "\""));
+    }
+
+    private void deleteConfigMapAt(int seconds, String name) throws Exception {
+        var key = "/registry/configmaps/shop/" + name;
+        renewLease(seconds);
+        send(key, revisions.getOrDefault(key, 0L), "");
     }
 
     @Test

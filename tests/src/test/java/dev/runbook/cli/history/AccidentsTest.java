@@ -1,0 +1,365 @@
+package dev.runbook.cli.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.history.SampleApplication.Tool;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.OperatorShell;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Undoes accidents of objects that are older than the write-ahead log, with the commands that the CLI prints.
+ * The oracle is the state that kubectl read before the accident.
+ */
+@Tag("fleet")
+@Tag("kubernetes")
+@ExtendWith(FleetGuard.class)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class AccidentsTest {
+    /** The number of generated accidents without the archive. The same number follows with the archive. */
+    private static final int ACCIDENTS = Integer.getInteger("accidents", 2);
+
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final String READ_POLICY = "k get pv $ns -o 'jsonpath={.spec.persistentVolumeReclaimPolicy}'";
+
+    @TempDir
+    private static Path directory;
+
+    private static AgedCluster cluster;
+    private static SampleApplication lost;
+    private static SampleApplication release;
+    private static SampleApplication pruned;
+    private static SampleApplication untracked;
+    private static SampleApplication database;
+    private static SampleApplication stuck;
+    private static List<GeneratedAccident> generated;
+
+    @BeforeAll
+    static void createAndAgeObjects() throws IOException {
+        cluster = new AgedCluster(directory);
+        cluster.start();
+        lost = new SampleApplication(cluster, "lost", Tool.KUBECTL).install("Retain", "");
+        release = new SampleApplication(cluster, "release", Tool.HELM)
+                .install(
+                        "Retain",
+                        AgedCluster.readResource("definition.yml")
+                                .replace("queues", "issuers")
+                                .replace("Queue", "Issuer"));
+        pruned = new SampleApplication(cluster, "pruned", Tool.ARGO_CD).install("Retain", """
+    {apiVersion: example.com/v1, kind: Queue, metadata: {name: b, namespace: NS, finalizers: [example.com/drain], TRACKING}}
+    ---
+    {apiVersion: example.com/v1, kind: Queue, metadata: {name: c, namespace: NS, finalizers: [example.com/drain], TRACKING}}
+    """);
+        untracked = new SampleApplication(cluster, "untracked", Tool.KUBECTL).install("Retain", "");
+        database = new SampleApplication(cluster, "database", Tool.KUBECTL).install("Delete", "");
+        stuck = new SampleApplication(cluster, "stuck", Tool.FLUX).install("Retain", "");
+        generated = new ArrayList<>();
+        for (int number = 0; number < 2 * ACCIDENTS; number++) {
+            generated.add(new GeneratedAccident(cluster, SEED + number));
+        }
+        cluster.run("""
+    kubectl create namespace policy
+    kubectl -n policy create service clusterip guard --tcp 443
+    kubectl wait pvc --all -A --for jsonpath=.status.phase=Bound --timeout 4m
+    kubectl wait deployments --all -A --for jsonpath=.status.replicas=1 --timeout 4m
+    """);
+        cluster.runbook("apply", "backup", "-y", "-e", "to=" + directory.resolve("old.db"))
+                .expect(ExitCode.DONE);
+        cluster.purgeLog("written-long-ago");
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void beginIncident() throws IOException {
+        cluster.beginIncident();
+    }
+
+    @Test
+    void reportsLostValuesAndTakesThemFromBackupOlderThanTheLog() throws IOException {
+        var before = lost.readState();
+        lost.beginDeletionOfNamespace();
+        lost.finishDeletionOfNamespace();
+        cluster.compact();
+
+        var history = readHistory();
+
+        assertThat(history.stdout()).containsPattern("> .* namespace lost deleted: .*\\d+ .*values.* lost");
+        assertThat(cluster.followUndo(history, "--dry-run")
+                        .expect(ExitCode.STUCK)
+                        .stdout())
+                .contains("! configmaps/lost/web");
+        cluster.followUndo(history, "--from=" + directory.resolve("old.db")).expect(ExitCode.DONE);
+        assertThat(lost.readState()).isEqualTo(before);
+    }
+
+    /** After cert-manager#5817. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--wait", "--wait=hookOnly"})
+    void undoesHelmUninstallSoThatUpgradeWorks(String option) throws IOException {
+        var before = release.readState();
+        release.uninstall(option, 40);
+        release.run("k wait crd/issuers.example.com --for delete --timeout 4m");
+
+        var undone = cluster.followUndo(readHistory()).expect(ExitCode.DONE);
+
+        assertThat(undone.stdout()).doesNotContain("changes remain");
+        assertThat(release.readState()).isEqualTo(before);
+        assertThat(release.run("k get issuers; helm -n $ns status app")).contains("STATUS: deployed");
+        assertThat(release.run("""
+    sed -i 's/size: [0-9]*/&0/' $ns/templates/objects.yaml
+    helm -n $ns upgrade app ./$ns
+    """)).contains("STATUS: deployed");
+    }
+
+    /** After argo-cd#18780. */
+    @Test
+    void undoesPruneInWavesAndLeavesOutDeletionOfAnotherClient() throws IOException {
+        var before = pruned.readState();
+        pruned.run("k delete queues,deployments --all --wait=false");
+        cluster.pause(2);
+        cluster.run("kubectl delete secret pruned");
+        cluster.pause(30);
+        pruned.run("k delete service/web configmap/web secret/web");
+        pruned.releaseFinalizers();
+        var history = readHistory();
+
+        assertThat(cluster.followUndo(history, "--dry-run")
+                        .expect(ExitCode.DONE)
+                        .stdout())
+                .contains("not marked as a part of it: secrets/default/pruned. ");
+        assertThat(cluster.followUndo(history, "--exclude=secret/typo/pruned")
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains("matches no object");
+        cluster.followUndo(history, "--exclude=secrets/default/pruned").expect(ExitCode.DONE);
+
+        assertThat(pruned.readState()).isEqualTo(before);
+        assertThat(cluster.run("kubectl get secret pruned --ignore-not-found")).isEmpty();
+    }
+
+    @Test
+    void namesNeighbouringChangesWithTheCommandThatIncludesThem() throws IOException {
+        var before = untracked.readState();
+        for (var step :
+                List.of("k scale deployment web --replicas 0", "k delete secret web", "k delete deployment web")) {
+            untracked.run(step);
+            cluster.pause(60);
+        }
+
+        var partial = cluster.followUndo(readHistory()).expect(ExitCode.DONE);
+
+        assertThat(partial.stdout())
+                .containsSubsequence(
+                        "changes remain",
+                        "RESULT",
+                        "changes remain",
+                        "secrets/untracked/web deleted",
+                        "replicas 1 to 0");
+        assertThat(cluster.followUndo(partial).expect(ExitCode.DONE).stdout()).doesNotContain("changes remain");
+        assertThat(untracked.readState()).isEqualTo(before);
+    }
+
+    /** After kubernetes#85465. */
+    @Test
+    void retainsVolumeBeforeItsClaimGoes() throws IOException {
+        cluster.create("""
+    apiVersion: v1
+    kind: Pod
+    metadata: {name: db, namespace: database}
+    spec:
+      nodeName: worker
+      terminationGracePeriodSeconds: 0
+      containers: [{name: db, image: db}]
+      volumes: [{name: data, persistentVolumeClaim: {claimName: data-db-0}}]
+    """);
+        cluster.pause(600);
+        database.run("k delete pvc data-db-0 --wait=false");
+        var history = readHistory();
+
+        assertThat(cluster.followUndo(history).expect(ExitCode.STUCK).stdout())
+                .containsSubsequence("~ PersistentVolume database", "to Retain", "held by Pod database/db");
+        assertThat(database.run(READ_POLICY)).isEqualTo("Retain");
+
+        database.run("k delete pod db; k wait pv/$ns --for jsonpath=.status.phase=Released --timeout 4m");
+        cluster.followUndo(history).expect(ExitCode.DONE);
+        database.run("k wait pvc/data-db-0 pv/$ns --for jsonpath=.status.phase=Bound --timeout 4m");
+    }
+
+    /** After flux2#4570. The advice to remove a finalizer must wait until the volumes are safe. */
+    @Test
+    void securesValuesAndVolumesBeforeItRefusesTerminatingNamespace() throws IOException {
+        stuck.run("""
+    k patch pv $ns -p 'spec: {persistentVolumeReclaimPolicy: Delete}'
+    k patch pvc data-db-0 -p 'metadata: {finalizers: [example.com/drain]}'
+    """);
+        cluster.pause(600);
+        var before = stuck.readState();
+        stuck.beginDeletionOfNamespace();
+
+        assertThat(cluster.runbook("undelete", "stuck", "-y")
+                        .expect(ExitCode.STUCK)
+                        .toString())
+                .doesNotContain("remove the finalizer");
+        assertThat(stuck.run(READ_POLICY)).isEqualTo("Retain");
+        cluster.beginIncident();
+        assertThat(cluster.runbook("undelete", "stuck", "-y")
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains("example.com/drain", "remove the finalizer");
+
+        cluster.compact();
+        stuck.run("k patch pvc data-db-0 -p 'metadata: {finalizers: null}'");
+        stuck.finishDeletionOfNamespace();
+        cluster.runbook("undelete", "stuck", "-y", "--wait=0s").expect(ExitCode.DONE);
+        assertThat(stuck.readState()).isEqualTo(before);
+    }
+
+    /** After gatekeeper#1775. */
+    @Test
+    void namesWebhookThatBlocksItsOwnNamespaceAndTheWayOut() throws IOException {
+        cluster.create("""
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingWebhookConfiguration
+    metadata: {name: policy}
+    webhooks:
+      - name: guard.example.com
+        admissionReviewVersions: [v1]
+        sideEffects: None
+        clientConfig: {service: {namespace: policy, name: guard}}
+        objectSelector: {matchLabels: {kubernetes.io/metadata.name: policy}}
+        rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [namespaces]}]
+    """);
+        cluster.pause(600);
+        cluster.run("kubectl delete namespace policy");
+        var history = readHistory();
+
+        var plan = cluster.followUndo(history, "--dry-run").expect(ExitCode.STUCK);
+
+        assertThat(plan.stdout())
+                .containsPattern("! Namespace policy .*ValidatingWebhookConfiguration policy")
+                .contains("! Service policy/guard");
+        cluster.run(OperatorShell.findCommand(plan, "Ignore")
+                + "; until kubectl create namespace policy --dry-run=server; do sleep 1; done");
+        cluster.followUndo(history).expect(ExitCode.DONE);
+        assertThat(cluster.run(OperatorShell.findCommand(plan, "Fail") + " -o 'jsonpath={..failurePolicy}'"))
+                .isEqualTo("Fail");
+        cluster.run("kubectl -n policy get service guard");
+    }
+
+    /** After kubernetes#88250. */
+    @Test
+    void restoresBindingOfAdministratorsWithSuperAdminAfterConfirmation() throws IOException {
+        var isAllowed = "kubectl auth can-i '*' '*' --as admin --as-group kubeadm:cluster-admins";
+        cluster.run(
+                "kubectl delete clusterrolebinding kubeadm:cluster-admins; while " + isAllowed + "; do sleep 1; done");
+
+        var unconfirmed = cluster.runbook("undelete", "clusterrolebinding/kubeadm:cluster-admins")
+                .expect(ExitCode.BAD_INPUT);
+        var undone = cluster.followUndo(readHistory()).expect(ExitCode.DONE);
+
+        assertThat(unconfirmed.stdout())
+                .contains("ClusterRoleBinding kubeadm:cluster-admins is missing", "super-admin.conf");
+        assertThat(undone.stdout()).contains("1 restored");
+        cluster.run("until " + isAllowed + "; do sleep 1; done");
+    }
+
+    @Test
+    void repeatsUndoOfObjectsToWhichTheServerAddsFields() throws IOException {
+        cluster.create("""
+    apiVersion: v1
+    kind: Pod
+    metadata: {name: spread, namespace: untracked, labels: {app: spread, version: one}}
+    spec:
+      containers: [{name: web, image: web}]
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {topologyKey: zone, labelSelector: {}, matchLabelKeys: [version], mismatchLabelKeys: [app]}
+      topologySpreadConstraints:
+        - {topologyKey: zone, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: {}, matchLabelKeys: [version]}
+    """);
+        var read = "k get statefulset/db pod/spread -o 'jsonpath={.items[*].spec}'";
+        var before = untracked.run(read);
+        cluster.pause(600);
+        untracked.run("k delete statefulset/db pod/spread");
+        var history = readHistory();
+
+        cluster.followUndo(history).expect(ExitCode.DONE);
+
+        assertThat(untracked.run(read)).isEqualTo(before);
+        assertThat(cluster.followUndo(history).expect(ExitCode.DONE).stdout()).contains("There is nothing to restore.");
+        untracked.run("k scale statefulset db --replicas 1");
+        assertThat(cluster.followUndo(history).expect(ExitCode.STUCK).stdout()).contains("conflict");
+        assertThat(untracked.run("k get statefulset db -o 'jsonpath={.spec.replicas}'"))
+                .isEqualTo("1");
+    }
+
+    @Test
+    void namesPodsWithTokensOfDeletedServiceAccount() throws IOException {
+        cluster.run("""
+    kubectl create serviceaccount robot
+    kubectl run client --image web --overrides '{"spec": {"nodeName": "worker", "serviceAccountName": "robot"}}'
+    kubectl run other --image web --overrides '{"spec": {"nodeName": "worker"}}'
+    """);
+        cluster.pause(600);
+        cluster.run("kubectl delete serviceaccount robot");
+
+        assertThat(cluster.followUndo(readHistory()).expect(ExitCode.DONE).stdout())
+                .containsPattern("restored +ServiceAccount default/robot .*restart these pods: default/client\n");
+    }
+
+    @Test
+    void undoesGeneratedAccidentsIfHistoryRanBeforeTheCompaction() throws IOException {
+        undoAll(generated.subList(0, ACCIDENTS), true);
+    }
+
+    /** Runs last, because the other tests need a cluster without an archive. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void undoesGeneratedAccidentsFromTheArchive() throws IOException {
+        cluster.runbook("apply", "continuous-backup", "-y", "-e", "min_free_percent=0")
+                .expect(ExitCode.DONE);
+
+        undoAll(generated.subList(ACCIDENTS, generated.size()), false);
+    }
+
+    private static void undoAll(List<GeneratedAccident> accidents, boolean runsHistoryBeforeCompaction)
+            throws IOException {
+        var incomplete = new ArrayList<GeneratedAccident>();
+        for (var accident : accidents) {
+            boolean isComplete = accident.causeAndUndo(runsHistoryBeforeCompaction);
+            System.out.println(accident + (isComplete ? ": one command" : ": two commands"));
+            if (!isComplete) {
+                incomplete.add(accident);
+            }
+        }
+        assertThat(incomplete)
+                .as("the accidents that needed a second command")
+                .hasSizeLessThanOrEqualTo(accidents.size() / 10);
+    }
+
+    private static CliResult readHistory() {
+        return cluster.runbook("history").expect(ExitCode.DONE);
+    }
+}
