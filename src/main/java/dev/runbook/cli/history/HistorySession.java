@@ -166,9 +166,7 @@ public final class HistorySession {
         if (!archive.isInstalled() && archive.failures().isEmpty()) {
             terminal.printNote(
                     "This cluster has no continuous backup, so etcd can discard an old value 5 minutes after a change. To keep future changes recoverable for 7 days, run "
-                            + SuggestedCommand.apply("continuous-backup")
-                                    .withInventory()
-                                    .inBackticks() + ".");
+                            + SuggestedCommand.apply("continuous-backup").inBackticks() + ".");
         }
     }
 }

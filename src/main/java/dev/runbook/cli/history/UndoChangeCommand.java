@@ -134,7 +134,6 @@ public final class UndoChangeCommand implements Callable<Integer> {
             try (var client = api.connect(terminal, Optional.of(session))) {
                 return undo(terminal, history, encryption, client, ranges).number();
             }
-
         }
     }
 
@@ -173,7 +172,6 @@ public final class UndoChangeCommand implements Callable<Integer> {
         Stream.concat(history.warnings().stream(), history.changes().describeOutdatedValues(first, last).stream())
                 .forEach(warning -> terminal.printNote("warning: " + HistoryPrinter.escape(warning)));
         return history.changes();
-
     }
 
     private List<RevisionRange> parseRanges() throws UsageException {
@@ -213,8 +211,9 @@ public final class UndoChangeCommand implements Callable<Integer> {
         if (from != null) {
             options.add("--from=" + from);
         }
-        if (only.isEmpty()) { excludes.forEach(pattern -> options.add("--exclude=" + pattern)); }
+        if (only.isEmpty()) {
+            excludes.forEach(pattern -> options.add("--exclude=" + pattern));
+        }
         return options;
-
     }
 }

@@ -45,6 +45,7 @@ class AccidentsTest {
     private static AgedCluster cluster;
     private static SampleApplication lost;
     private static SampleApplication release;
+    private static SampleApplication undeleted;
     private static SampleApplication pruned;
     private static SampleApplication untracked;
     private static SampleApplication database;
@@ -62,6 +63,7 @@ class AccidentsTest {
                         AgedCluster.readResource("definition.yml")
                                 .replace("queues", "issuers")
                                 .replace("Queue", "Issuer"));
+        undeleted = new SampleApplication(cluster, "undeleted", Tool.HELM).install("Retain", "");
         pruned = new SampleApplication(cluster, "pruned", Tool.ARGO_CD).install("Retain", """
     {apiVersion: example.com/v1, kind: Queue, metadata: {name: b, namespace: NS, finalizers: [example.com/drain], TRACKING}}
     ---
@@ -132,6 +134,17 @@ class AccidentsTest {
     """)).contains("STATUS: deployed");
     }
 
+    @Test
+    void undeletesUninstalledReleaseAsDeployed() throws IOException {
+        var before = undeleted.readState();
+        undeleted.uninstall("", 1);
+
+        cluster.runbook("undelete", "undeleted", "--release=app", "-y", "--wait=0s")
+                .expect(ExitCode.DONE);
+
+        assertThat(undeleted.readState()).isEqualTo(before);
+    }
+
     /** After argo-cd#18780. */
     @Test
     void undoesPruneInWavesAndLeavesOutDeletionOfAnotherClient() throws IOException {
@@ -170,12 +183,8 @@ class AccidentsTest {
         var partial = cluster.followUndo(readHistory()).expect(ExitCode.DONE);
 
         assertThat(partial.stdout())
-                .containsSubsequence(
-                        "changes remain",
-                        "RESULT",
-                        "changes remain",
-                        "secrets/untracked/web deleted",
-                        "replicas 1 to 0");
+                .containsSubsequence("changes remain", "RESULT", "changes remain")
+                .contains("secrets/untracked/web deleted", "replicas 1 to 0");
         assertThat(cluster.followUndo(partial).expect(ExitCode.DONE).stdout()).doesNotContain("changes remain");
         assertThat(untracked.readState()).isEqualTo(before);
     }

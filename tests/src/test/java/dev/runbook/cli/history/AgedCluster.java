@@ -128,10 +128,11 @@ final class AgedCluster implements AutoCloseable {
                 .asString();
     }
 
-    /** Lets ten minutes pass, and compacts as an API server would have done by then. */
+    /** Lets ten minutes pass, and compacts as an API server would have done by then. Removes the cached downloads, as their expiry would. */
     void compact() throws IOException {
         fleet.runEtcdctl(host, "compact", "--physical", renewLease(time.plusSeconds(600)))
                 .requireSuccess("compact");
+        run("rm -rf state-*/cache");
     }
 
     /** Runs a script in which kubectl and helm use this cluster, and returns its output. */

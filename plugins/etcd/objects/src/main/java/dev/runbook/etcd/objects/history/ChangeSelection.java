@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -166,7 +167,11 @@ public final class ChangeSelection {
     public List<RemainingRow> findRemaining(Predicate<RegistryKey> isSettled) {
         var relations = new HashSet<String>();
         var namespaces = new HashSet<String>();
+        var deletions = new HashMap<String, Long>();
         for (var change : selected) {
+            if (change.type() == ObjectChange.Type.DELETED) {
+                deletions.put(change.change().key(), change.change().revision());
+            }
             relations.addAll(ObjectRelations.of(change).offered());
             namespaces.add(change.change().object().namespace());
         }
@@ -180,7 +185,12 @@ public final class ChangeSelection {
                 var key = change.change().object();
                 boolean mayBeDamage = switch (change.type()) {
                     case DELETED -> !isSettled.test(key);
-                    case CHANGED -> !row.isUndo() && namespaces.contains(key.namespace());
+                    // A change after the deletion concerns a successor of the object.
+                    case CHANGED ->
+                        !row.isUndo()
+                                && namespaces.contains(key.namespace())
+                                && change.change().revision()
+                                        < deletions.getOrDefault(change.change().key(), Long.MAX_VALUE);
                     case CREATED -> false;
                 };
                 if (mayBeDamage && !key.resource().isEmpty() && !selected.contains(change)) {

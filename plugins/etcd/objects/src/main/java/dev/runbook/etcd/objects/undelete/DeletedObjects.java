@@ -11,6 +11,7 @@ import dev.runbook.etcd.core.objects.StoredObject;
 import dev.runbook.etcd.core.objects.UnstructuredObject;
 import dev.runbook.etcd.core.store.MvccKeyValue;
 import dev.runbook.etcd.core.wal.WalRequest;
+import dev.runbook.etcd.objects.history.HelmRecord;
 import dev.runbook.etcd.objects.history.ObjectPathArgument;
 import dev.runbook.etcd.objects.lookup.CompletedHistory;
 import dev.runbook.etcd.objects.search.ObjectIndexEntry;
@@ -98,7 +99,9 @@ final class DeletedObjects implements ObjectSource {
         }
         var key = change.keyAsText();
         var old = keys.getOrDefault(key, new KeyHistory(change, false, Optional.empty(), Optional.empty()));
-        boolean exists = change.kind() == LoggedChange.Kind.WRITE && isIntact(key, change.value());
+        boolean exists = change.kind() == LoggedChange.Kind.WRITE
+                && isIntact(key, change.value())
+                && !isPartOfUninstall(change, old);
         if (exists || (!old.exists() && old.deletion().isPresent())) {
             keys.put(key, new KeyHistory(change, exists, old.deletion(), old.valueBefore()));
             return;
@@ -116,6 +119,16 @@ final class DeletedObjects implements ObjectSource {
                         0,
                         Optional.empty()));
         keys.put(key, new KeyHistory(change, false, Optional.of(change), before));
+    }
+
+    /** The deletion of a release's record begins when Helm marks it. A mark from before the history is an ordinary value. */
+    private boolean isPartOfUninstall(LoggedChange write, KeyHistory old) {
+        boolean hasEarlierValue =
+                write.previousValue().filter(value -> value.byteSize() > 0).isPresent()
+                        || (!old.exists() && old.valueBefore().isPresent());
+        return hasEarlierValue
+                && HelmRecord.isUninstallMark(
+                        write.object(), MemorySegment.ofArray(decrypt(write.keyAsText(), write.value())));
     }
 
     private boolean isIntact(String key, MemorySegment value) {
