@@ -153,7 +153,7 @@ class AccidentsTest {
         cluster.pause(2);
         cluster.run("kubectl delete secret pruned");
         cluster.pause(30);
-        pruned.run("k delete service/web configmap/web secret/web");
+        pruned.run("k delete service/web configmap/web secret/web statefulset/db pvc/data-db-0");
         pruned.releaseFinalizers();
         var history = readHistory();
 

@@ -53,6 +53,8 @@ final class AgedCluster implements AutoCloseable {
         run("""
     host=%s
     docker cp -qL "$(command -v kube-apiserver)" $host:/usr/local/bin/kube-apiserver
+    # With zstd, the zeros at the end of the log cost no transfer time.
+    docker cp -qL "$(command -v zstd)" $host:/usr/local/bin/zstd
     docker cp -q kubernetes $host:/etc/
     docker exec -i $host sh -s %s <'%s/start.sh'
     docker cp -q $host:/etc/kubernetes/super-admin.conf .
@@ -172,7 +174,6 @@ final class AgedCluster implements AutoCloseable {
 
     private CliResult runCli(List<String> arguments) {
         var result = CliRunner.resident(directory.resolve("state-" + incidents)).run(arguments);
-        System.out.println("DEBUG " + Instant.now() + arguments + result);
         assertThat(result.toString()).doesNotContain("canary", "Y2FuYXJ5");
         return result;
     }

@@ -19,6 +19,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -137,19 +139,23 @@ public final class ChangeSelection {
     /** Names the few untracked objects in a row of tracked objects, because another client may have deleted them. */
     private static Optional<String> describeStrayObjects(ChangeGroup row, Predicate<RegistryKey> isExcluded) {
         var applications = new TreeSet<String>();
-        var strays = new ArrayList<String>();
+        var offered = new HashSet<String>();
+        var untracked = new TreeMap<String, Set<String>>();
         for (var change : row.changes()) {
             var key = change.change().object();
             // Kubernetes deletes these objects after their Service or their claim.
             if (change.isRemoval() && !isExcluded.test(key) && !key.resource().matches("endpoints|persistentvolumes")) {
-                var tracked = ObjectRelations.of(change).applications();
-                if (!tracked.isEmpty()) {
-                    applications.add(Collections.min(tracked));
+                var relations = ObjectRelations.of(change);
+                if (!relations.applications().isEmpty()) {
+                    applications.add(Collections.min(relations.applications()));
+                    offered.addAll(relations.offered());
                 } else if (ObjectChange.decode(change.lastValue()).isPresent()) {
-                    strays.add(key.toString());
+                    untracked.put(key.toString(), relations.sought());
                 }
             }
         }
+        untracked.values().removeIf(sought -> !Collections.disjoint(offered, sought));
+        var strays = untracked.keySet();
         if (applications.size() != 1 || strays.isEmpty() || strays.size() > MAX_STRAY_OBJECTS) {
             return Optional.empty();
         }
