@@ -115,6 +115,17 @@ class StagedRunTest {
     }
 
     @Test
+    void countsHostWithFailedAssertionAsFailed() throws IOException {
+        writeTasks("""
+    - {command: "true", register: result, changed_when: false}
+    - assert: {that: result.rc == 1}
+    """);
+
+        assertThat(runPlaybook("apply", "-y").expect(ExitCode.ROLLED_BACK).stdout())
+                .contains("site.yml:4", "1 failed (a)");
+    }
+
+    @Test
     void resumesOnlyWithSameSourcesAndKeepsHiddenResultInOneFile() throws IOException {
         var run = killAfterHiddenResult();
         var results = directory.resolve("state/runs/" + run + "/results");
@@ -158,6 +169,58 @@ class StagedRunTest {
         assertThat(directory.resolve("disk/used")).doesNotExist();
     }
 
+    @Test
+    void resumesRunbookWithItsInputsAndFacts() throws IOException {
+        write("site.yml", """
+    hosts: all
+    inputs: {word: {type: string}, password: {type: secret}}
+    steps:
+      - {command: {argv: [echo, first], read_only: true}, register: first}
+      - {command: {argv: [echo, "{{ first.stdout }}"], read_only: true}, register: second}
+      - copy:
+          dest: /var/lib/out
+          content: "{{ second.stdout }} {{ inputs.word }} {{ inputs.password }} {{ ansible_facts.system }}"
+          mode: "0600"
+    """);
+        write("extra.yml", "{word: plain, password: zq-42}");
+        var run = killInSecondStage();
+        assertThat(findFilesWithSecret()).isEmpty();
+
+        assertThat(run("resume", run, "-y").expect(ExitCode.BAD_INPUT).stderr()).contains("password", "-e @FILE");
+        run("resume", run, "-y", "-e", "@" + path("extra.yml")).expect(ExitCode.DONE);
+
+        assertThat(directory.resolve("disk/out")).hasContent("first plain zq-42 Linux");
+    }
+
+    @Test
+    void protectsControlPlaneInLaterStages() throws IOException {
+        write("inventory.yml", """
+    all:
+      children:
+        etcd: {hosts: {cp1: {}, cp2: {}, cp3: {}}}
+        kube_control_plane: {children: {etcd: {}}}
+    """);
+        writeTasks("""
+    - {command: "true", register: empty, changed_when: false}
+    - file: {path: "/var/lib/etcd{{ empty.stdout }}", state: absent}
+    """);
+        assertThat(runPlaybook("apply", "--simulate", "-y")
+                        .expect(ExitCode.ROLLED_BACK)
+                        .stdout())
+                .contains("would remove data of the running etcd member");
+
+        writeTasks("""
+    - {command: "true", register: before, changed_when: false}
+    - debug: {var: before.rc}
+    - stop-apiserver:
+    - {command: "true", register: during, vars: {runbook_undo: "true"}}
+    - debug: {var: during.rc}
+    - start-apiserver:
+    """);
+        assertThat(runPlaybook("plan", "--simulate").expect(ExitCode.PREFLIGHT).stderr())
+                .contains("unsafe-stage-boundary");
+    }
+
     private String killAfterHiddenResult() throws IOException {
         writeTasks("""
     - {shell: "echo once >>/var/lib/count; echo zq-$((6 * 7))", register: token, no_log: true, vars: {runbook_undo: "true"}}
@@ -169,6 +232,10 @@ class StagedRunTest {
         write("extra.yml", "extra: old");
         Files.createDirectory(directory.resolve("group_vars"));
         write("group_vars/all.yml", "shared: old");
+        return killInSecondStage();
+    }
+
+    private String killInSecondStage() {
         var killed = new CliRunner(directory.resolve("state"))
                 .runAndKillAfter(
                         SECOND_STAGE_RECORD,

@@ -68,6 +68,18 @@ final class HostFactGatherer {
     private final Map<String, String> outputs = new TreeMap<>();
     private final Set<SupplementaryPlanData.RecordedProbeResult> otherChecks = new LinkedHashSet<>();
 
+    /** Returns a gatherer with the facts that {@link #copyOutputs} has returned. */
+    static HostFactGatherer restore(Map<String, String> outputs) {
+        var gatherer = new HostFactGatherer();
+        gatherer.outputs.putAll(outputs);
+        return gatherer;
+    }
+
+    /** Returns what each host has reported so far. */
+    Map<String, String> copyOutputs() {
+        return Map.copyOf(outputs);
+    }
+
     /** Queries all hosts in parallel, and returns the failures. */
     List<Problem> gather(NodeSet fleet) {
         var command = createCommand(readScript());

@@ -25,6 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param values the arguments of {@code -e}, without the secret inputs of a runbook
  * @param files the SHA-256 of each source file, by absolute path
  * @param inventory see {@link InventoryFingerprint#ofTaskVariables}
+ * @param hostFacts the facts with which a runbook was loaded, see {@link HostFactGatherer#copyOutputs}
  */
 record RunSources(
         RunIdentity run,
@@ -36,7 +37,8 @@ record RunSources(
         Set<String> tags,
         Optional<String> unreachable,
         Map<String, String> files,
-        String inventory) {
+        String inventory,
+        Map<String, String> hostFacts) {
 
     private static final String UNREADABLE = "";
 
@@ -44,7 +46,8 @@ record RunSources(
             RunIdentity run,
             RunbookLoadRequest request,
             RunbookLoadResult.LoadedRunbook loaded,
-            Collection<Path> sourceFiles) {
+            Collection<Path> sourceFiles,
+            Map<String, String> hostFacts) {
         var values = new ArrayList<>(request.values());
         if (!loaded.runbook().inputs().isEmpty()) {
             values.removeIf(value -> !value.text().startsWith("ansible_"));
@@ -69,7 +72,8 @@ record RunSources(
                 request.tags(),
                 request.unreachable(),
                 hashFiles(paths),
-                InventoryFingerprint.ofTaskVariables(loaded.inventory()));
+                InventoryFingerprint.ofTaskVariables(loaded.inventory()),
+                hostFacts);
     }
 
     static Map<String, String> hashFiles(Collection<Path> paths) {
@@ -133,16 +137,25 @@ record RunSources(
             throw new ReplayException("the tasks need the secret inputs " + String.join(", ", secretInputs)
                     + ", which are never stored. Pass them with -e @FILE");
         }
-        var loaded = switch (new RunbookLoader(catalog).load(request)) {
-            case RunbookLoadResult.LoadedRunbook valid -> valid;
-            case RunbookLoadResult.LoadFailure failed ->
-                throw new ReplayException(
-                        StageDriver.toCause(failed.problems()).orElseThrow().describe());
-        };
+        var loader = new RunbookLoader(catalog);
+        var loaded = requireValid(loader.load(request));
+        if (loaded.runbook().usesHostFacts()) {
+            loaded = requireValid(loader.applyHostFacts(
+                    request, loaded, HostFactGatherer.restore(hostFacts).toVariables()));
+        }
         if (!InventoryFingerprint.ofTaskVariables(loaded.inventory()).equals(inventory)) {
             throw new ReplayException(
                     "the hosts, groups or variables of the inventory differ from those with which the run was planned. Use the original inventory, and the same vault password or key");
         }
         return loaded;
+    }
+
+    private static RunbookLoadResult.LoadedRunbook requireValid(RunbookLoadResult result) {
+        return switch (result) {
+            case RunbookLoadResult.LoadedRunbook valid -> valid;
+            case RunbookLoadResult.LoadFailure failed ->
+                throw new ReplayException(
+                        StageDriver.toCause(failed.problems()).orElseThrow().describe());
+        };
     }
 }

@@ -50,6 +50,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
     private final Engine engine;
     private final RunbookLoadRequest request;
     private final RunbookLoadResult.LoadedRunbook loaded;
+    private final Map<String, String> factsAtLoad;
     private final ResultsFile results;
     private final PlaybookHostReader reader;
     private final Set<Problem> reportedWarnings = new HashSet<>();
@@ -77,6 +78,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
         this.loaded = loaded;
         this.run = run;
         this.results = results;
+        factsAtLoad = facts.copyOutputs();
         secrets = Secrets.of(loaded.inputs());
         reader = new PlaybookHostReader(
                 Optional.of(engine.connector()),
@@ -157,7 +159,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
     /** Records the plan of the first stage, and the state of the files that the operator is about to confirm. */
     void acceptFirstStage(Progress.Stage stage, StagePlanner.PlannedStage planned, List<Path> sourceFiles) {
         run = planned.plan().run();
-        sources = Optional.of(RunSources.of(run, request, loaded, sourceFiles));
+        sources = Optional.of(RunSources.of(run, request, loaded, sourceFiles, factsAtLoad));
         evaluation.recordPlan(stage, planned);
         reportedWarnings.addAll(planned.plan().warnings());
         rememberLogins(planned.plan().facts());
@@ -402,7 +404,9 @@ public final class StageDriver implements StageSource, AutoCloseable {
             cause = findFailedAction(verdicts, state, ended)
                     .or(() -> toCause(problems)
                             .map(found -> new StopCause.TaskFailed(
-                                    found.location(), found.host(), secrets().mask(found.reason()))));
+                                    found.location(),
+                                    found.host().or(failure::host),
+                                    secrets().mask(found.reason()))));
         }
         Optional<Integer> floor = failure.floor().isPresent()
                 ? Optional.of(evaluation.findFirstStep(failure.floor().getAsInt()))

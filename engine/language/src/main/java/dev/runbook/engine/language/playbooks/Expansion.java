@@ -212,10 +212,10 @@ final class Expansion {
      *
      * @return whether the interpreter continues only to find further problems
      */
-    boolean failRun(Problem problem) {
+    boolean failRun(Problem problem, String host) {
         boolean mustRun = stages.hasStarted() || stages.isInBlockWithAlways();
         if (mustRun && !stages.isForecast()) {
-            stages.addFailure(problem);
+            stages.addFailure(problem, host);
             return false;
         }
         report(mustRun || hasEstimates ? problem.asWarning() : problem);

@@ -85,7 +85,7 @@ public final class Interpreter implements AutoCloseable {
     public Progress.Failure abort(Map<StepResult.Key, StepResult> results) {
         return isWaiting
                 ? (Progress.Failure) resume(new Stages.Reply(results, true))
-                : new Progress.Failure(List.of(), List.of(), OptionalInt.empty());
+                : new Progress.Failure(List.of(), List.of(), OptionalInt.empty(), Optional.empty());
     }
 
     @Override

@@ -653,7 +653,7 @@ final class ItemRun {
         failure = isIgnored ? Optional.empty() : Optional.of(describe(cause));
         if (!isHandled) {
             endsLoop |= !owner.isInAlways;
-            if (expansion.failRun(describe(cause))) {
+            if (expansion.failRun(describe(cause), owner.state.name())) {
                 suppressFollowOnErrors();
             }
         } else if (step.isEmpty()) {

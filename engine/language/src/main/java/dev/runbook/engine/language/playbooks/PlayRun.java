@@ -462,7 +462,7 @@ final class PlayRun {
             // The other hosts have handled the failure, so their tasks must run even in the first stage.
             stages.end(new Progress.Boundary(position, "a host fails"));
             expansion.hasEstimates |= stages.isForecast();
-            if (expansion.failRun(problem)) {
+            if (expansion.failRun(problem, host.name())) {
                 host.failures.clear();
             }
         }

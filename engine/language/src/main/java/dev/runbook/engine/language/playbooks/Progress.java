@@ -60,8 +60,10 @@ public sealed interface Progress {
      * @param floor the number of the first stage of the enclosing block with {@code always}. That stage may not exist
      *     yet. The engine rolls back the stages from that number on, and then asks for cleanup stages until it gets the
      *     next failure. Without a floor, the interpreter has ended, and the engine rolls back the rest.
+     * @param host the host of the first problem, if a task has failed there
      */
-    record Failure(List<Problem> problems, List<Verdict> verdicts, OptionalInt floor) implements Progress {}
+    record Failure(List<Problem> problems, List<Verdict> verdicts, OptionalInt floor, Optional<String> host)
+            implements Progress {}
 
     /** The request must be loaded again with {@link Playbooks#ESCALATION}. This replaces only the first stage. */
     record EscalationNeeded() implements Progress {}

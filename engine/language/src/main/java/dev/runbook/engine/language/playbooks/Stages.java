@@ -40,6 +40,7 @@ final class Stages {
     private final List<PostponedRead> postponedReads = new ArrayList<>();
     private final List<Verdict> verdicts = new ArrayList<>();
     private final List<Problem> failures = new ArrayList<>();
+    private final List<String> failedHosts = new ArrayList<>();
     private final Set<Problem> delivered = new HashSet<>();
     private final Map<String, String> secretNames = new HashMap<>();
     private final Map<String, String> newSecrets = new HashMap<>();
@@ -235,7 +236,8 @@ final class Stages {
     }
 
     /** Records the failure of a task that nothing handles. Unlike a refusal, it lets the earlier tasks run. */
-    void addFailure(Problem problem) {
+    void addFailure(Problem problem, String host) {
+        failedHosts.add(host);
         failures.add(problem);
     }
 
@@ -269,7 +271,8 @@ final class Stages {
     Progress.Failure createFailure(OptionalInt floor) {
         var problems = new ArrayList<>(drain(failures));
         problems.addAll(takeNewProblems());
-        return new Progress.Failure(problems, drain(verdicts), floor);
+        return new Progress.Failure(
+                problems, drain(verdicts), floor, drain(failedHosts).stream().findFirst());
     }
 
     private List<Problem> takeNewProblems() {

@@ -340,13 +340,15 @@ public sealed interface RunEvent {
          * A task has failed without a failed action, as when it cannot be evaluated or planned.
          *
          * @param location the position in the source, as {@code FILE:LINE:COLUMN}, or an empty string
-         * @param host empty if the failure does not belong to one host, or if the reason names the host
+         * @param host empty if the failure does not belong to one host. The reason may name the host too.
          */
         @StoredName("cause.task-failed")
         record TaskFailed(String location, Optional<String> host, String reason) implements StopCause {
             public String describe() {
                 return (location.isEmpty() ? "" : location + ": ")
-                        + host.map(name -> name + ": ").orElse("")
+                        + host.filter(name -> !reason.contains(" on " + name + ": "))
+                                .map(name -> name + ": ")
+                                .orElse("")
                         + reason;
             }
         }

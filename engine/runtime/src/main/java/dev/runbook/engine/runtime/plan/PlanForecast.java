@@ -2,6 +2,7 @@ package dev.runbook.engine.runtime.plan;
 
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.language.playbooks.Progress;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -18,10 +19,15 @@ public record PlanForecast(Progress.Boundary boundary, List<PlannedStep> steps) 
         steps = List.copyOf(steps);
     }
 
-    /** Explains in two sentences why the steps are not exact. */
+    /** Explains  why the steps are not exact. */
     public List<String> explain() {
-        return List.of(
-                "The first stage ends at " + boundary.position() + ", because " + boundary.reason() + ".",
-                "The remaining tasks are planned during the run with their real values, and run without another confirmation.");
+        var lines = new ArrayList<>(
+                List.of(
+                        "The first stage ends at " + boundary.position() + ", because " + boundary.reason() + ".",
+                        "The remaining tasks are planned during the run with their real values, and run without another confirmation."));
+        if (steps.stream().anyMatch(step -> step.roles().contains(UNKNOWN))) {
+            lines.add("If a step with unknown arguments is a command without an undo, a rollback can stop there.");
+        }
+        return lines;
     }
 }
