@@ -104,7 +104,7 @@ class InventoryValuesTest extends LocalShellsTestBase {
                 "{debug: '{{ item }}', loop: '{{ list }}'}",
                 "{debug: x, when: 'list[1] | length > 0'}",
                 "{command: {argv: '{{ list }}', read_only: true}}",
-                "{command: {argv: [pwd], read_only: true}, register: result, until: 'result.stdout in list'}"
+                "{command: {argv: [pwd], read_only: true}, register: result, until: 'list[1] == result.stdout'}"
             })
     void rejectsUnreadableValueInEveryPartOfStep(String step) throws Exception {
         assertRejected("steps: [" + step + "]", "jinja-unsupported", "inventory.yml:22:");

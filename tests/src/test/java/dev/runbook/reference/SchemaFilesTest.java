@@ -9,6 +9,7 @@ import dev.runbook.engine.language.schema.JsonSchemas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,13 +36,10 @@ class SchemaFilesTest {
         Map<?, ?> schema =
                 JsonMapper.shared().readValue(JsonSchemas.generateRunbookSchema(Catalog.installed()), Map.class);
         assertThat(keysAt(schema, "properties")).containsExactlyInAnyOrderElementsOf(RunbookKeywords.RUNBOOK_KEYS);
-        assertThat(keysAt(schema, "$defs", "step", "properties"))
-                .containsAll(RunbookKeywords.STEP_KEYS)
-                .contains("listen")
-                .hasSize(RunbookKeywords.STEP_KEYS.size()
-                        + 1
-                        + RunbookKeywords.PARAMETER_KEYS.size()
-                        + Catalog.installed().types().size());
+        var stepKeys = new HashSet<>(Catalog.installed().names());
+        List.of(RunbookKeywords.STEP_KEYS, RunbookKeywords.TASK_KEYS, RunbookKeywords.PARAMETER_KEYS)
+                .forEach(stepKeys::addAll);
+        assertThat(keysAt(schema, "$defs", "step", "properties")).containsExactlyInAnyOrderElementsOf(stepKeys);
         assertThat(keysAt(schema, "$defs", "allow", "items", "properties"))
                 .containsExactlyInAnyOrderElementsOf(RunbookKeywords.SUPPRESSION_KEYS);
     }

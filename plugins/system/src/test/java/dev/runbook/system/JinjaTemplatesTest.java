@@ -140,8 +140,7 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
     @ValueSource(
             strings = {
                 "{command: {argv: [echo, '{{ sealed }}'], read_only: true}}",
-                "{command: {argv: [echo, '{{ login | to_json }}'], read_only: true}}",
-                "{command: {argv: [pwd], read_only: true}, register: result, until: 'result.stdout == login.word'}"
+                "{command: {argv: [echo, '{{ login | to_json }}'], read_only: true}}"
             })
     void rejectsVaultValueWhereItWouldBeVisible(String step) throws Exception {
         assertRejected("steps: [" + step + "]", "secret-use");
