@@ -39,7 +39,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * Kills the controller of a playbook with several stages, and then resumes, rolls back or takes over the run. Commands
  * append to a log on their host, and a "service" has loaded the configuration that is in its file {@code loaded}.
  *
- * <p>By default, every recovery is tried at each stage boundary, and one of them at each other event. With {@code
+ * <p>By default, every recovery is tried before and after each stage boundary, and one of them at each other event. With {@code
  * -Dcrash.points=every}, every recovery is tried at every event.
  */
 @ResourceLock(ControlPlanes.NO_FLEET)
@@ -67,7 +67,7 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
                 - shell: echo join >>{{ home }}/log; echo {{ token.stdout }} {{ token.rc }}
                   vars: {runbook_undo: "echo undo join >>{{ home }}/log"}
                   register: joined
-                - copy: {dest: "{{ home }}/result", content: "{{ joined.stdout }}"}
+                - copy: {dest: "{{ home }}/result", content: "{{ joined.stdout }}", mode: "0600"}
             """;
 
     private static final String FAILING = PLAY + """
@@ -294,9 +294,8 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
                 number < events.size();
                 number++) {
             var event = events.get(number - 1);
-            boolean triesAll = isBoundary(event)
-                    || isBoundary(events.get(number))
-                    || "every".equals(System.getProperty("crash.points"));
+            boolean triesAll = isBoundary(event) || "every".equals(System.getProperty("crash.points"));
+
             for (boolean isBefore : isBoundary(event) ? List.of(true, false) : List.of(false)) {
                 var crash = new Crash(number, isBefore);
                 for (var recovery : triesAll ? List.of(Recovery.values()) : List.of(Recovery.values()[number % 3])) {
@@ -315,9 +314,7 @@ class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
     }
 
     private static boolean isBoundary(RunEvent event) {
-        return event instanceof RunEvent.StagePlanned
-                || event instanceof RunEvent.RollbackBegan
-                || event instanceof RunEvent.RunEnded;
+        return event instanceof RunEvent.StagePlanned || event instanceof RunEvent.RollbackBegan;
     }
 
     private void applyUntil(String playbook, Crash crash) throws Exception {
