@@ -23,6 +23,7 @@ import dev.runbook.etcd.objects.lookup.BackupWindow;
 import dev.runbook.etcd.objects.lookup.ClusterHistory;
 import dev.runbook.etcd.objects.search.SnapshotHistory;
 import java.io.IOException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,9 +73,10 @@ public final class HistorySession {
             throws IOException {
         try {
             DurableFile.createPrivateDirectories(directory);
+directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
         } catch (IOException e) {
             terminal.printNote(
-                    "warning: cannot create the cache " + directory + ", so every command downloads the history again: "
+                    "warning: cannot write to the cache " + directory + ", so every command downloads the history again: "
                             + e + ". Set RUNBOOK_CACHE to a writable directory.");
             return new HistoryCache(scratch.ensureExists());
         }
