@@ -73,11 +73,11 @@ public final class HistorySession {
             throws IOException {
         try {
             DurableFile.createPrivateDirectories(directory);
-directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
+            directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
         } catch (IOException e) {
-            terminal.printNote(
-                    "warning: cannot write to the cache " + directory + ", so every command downloads the history again: "
-                            + e + ". Set RUNBOOK_CACHE to a writable directory.");
+            terminal.printNote("warning: cannot write to the cache " + directory
+                    + ", so every command downloads the history again: " + e
+                    + ". Set RUNBOOK_CACHE to a writable directory.");
             return new HistoryCache(scratch.ensureExists());
         }
         terminal.printNote("Reading the database and the write-ahead log into " + directory

@@ -203,7 +203,8 @@ final class LiveHistoryReader {
                         "no write-ahead log can be read"
                                 + (failures.isEmpty() ? "" : ": " + String.join("; ", failures)),
                         "check that the inventory lists the etcd members, and logs in as root or sets"
-                                + " `ansible_become: true`. If " + cache.directory() + " is full, set RUNBOOK_CACHE to another directory"));
+                                + " `ansible_become: true`. If " + cache.directory()
+                                + " is full, set RUNBOOK_CACHE to another directory"));
     }
 
     private RemoteWal open(MemberLog log) {
