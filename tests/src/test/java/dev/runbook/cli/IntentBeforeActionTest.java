@@ -64,7 +64,7 @@ class IntentBeforeActionTest {
             var change = "^(?!link)(" + CHANGES + ")\\w*\\(.*" + name + "[\">]";
             var beforeChange = calls.subList(0, indexOf(calls, 0, change));
             assertSynced(beforeChange, "/plan(.new)?", "");
-            assertSynced(beforeChange, "/journal", "started " + step * 1000 + " ");
+            assertSynced(beforeChange, "/journal", "started " + step * 100_000 + " ");
             if (step < FILE_STEPS) {
                 assertSynced(beforeChange, "/journal.jsonl", "first\\W+0\\W+last\\W+5");
                 assertSynced(beforeChange, "/path-" + (step + 1) + "\\.1", "target-" + step);
@@ -73,7 +73,7 @@ class IntentBeforeActionTest {
             }
             var beforeUndo = calls.subList(failure, indexOf(calls, failure, change));
             assertSynced(beforeUndo, "/journal.jsonl", "undo.*step\\W+" + step);
-            assertSynced(beforeUndo, "/journal", "started " + (1_000_000_000_000L + step * 1000) + " ");
+            assertSynced(beforeUndo, "/journal", "started " + (1_000_000_000_000L + step * 100_000) + " ");
         }
     }
 

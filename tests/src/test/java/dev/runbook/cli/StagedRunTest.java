@@ -115,6 +115,41 @@ class StagedRunTest {
     }
 
     @Test
+    void reportsResultOfCommandItselfWithInputVariablesAndHiddenArguments() throws IOException {
+        writeTasks("""
+    - {command: {argv: [echo, "it's zq-42"]}, register: hidden, no_log: true}
+    - {command: {cmd: no-such-binary, stdin: x}, register: a, failed_when: a.rc != 2}
+    - {command: no-such-binary $HOME, register: b, failed_when: b.rc != 2}
+    - {command: {argv: [no-such-binary, "{{ hidden.stdout }}"]}, register: c, failed_when: c.rc != 2}
+    - {command: {cmd: pgrep -f zq-no-such-process, stdin: x}, register: d, failed_when: d.rc != 1}
+    - command: {cmd: tee $TARGET, stdin: "{{ hidden.stdout * 20000 }}"}
+      environment: {TARGET: /var/lib/two words}
+    """);
+
+        assertThat(runPlaybook("apply", "-y").expect(ExitCode.DONE).toString()).doesNotContain("zq-42");
+        assertThat(directory.resolve("disk/two words")).hasContent("it's zq-42".repeat(20_000));
+    }
+
+    @Test
+    void neverWritesMaskInPlaceOfSecret() throws IOException {
+        writeTasks("""
+    - {shell: echo zq-$((6 * 7)), register: hidden, no_log: true, changed_when: false}
+    - copy: {dest: /var/lib/key, content: "{{ hidden.stdout }}"}
+    - {command: cat /var/lib/key, register: masked, changed_when: false}
+    - {copy: {dest: /var/lib/wrong, content: "{{ masked.stdout | b64encode }}"}, ignore_errors: true}
+    - {copy: {dest: /var/lib/wrong, content: "{{ item }}"}, loop: "{{ masked.stdout_lines }}", ignore_errors: true}
+    - {command: cat /var/lib/key, register: real, no_log: true, changed_when: false}
+    - copy: {dest: /var/lib/right, content: "{{ real.stdout }}"}
+    """);
+
+        assertThat(runPlaybook("apply", "-y").expect(ExitCode.DONE).toString())
+                .contains("a secret is masked", "set `no_log: true`")
+                .doesNotContain("zq-42");
+        assertThat(directory.resolve("disk/wrong")).doesNotExist();
+        assertThat(directory.resolve("disk/right")).hasContent("zq-42");
+    }
+
+    @Test
     void countsHostWithFailedAssertionAsFailed() throws IOException {
         writeTasks("""
     - {command: "true", register: result, changed_when: false}

@@ -130,7 +130,7 @@ class TamperedTakeoverTest {
     void doesNotSkipStepThatHostHasUndoneAcrossCheckpoint() throws IOException {
         applyUntilKilled(CHECKPOINT, UNDOABLE_STEP_ON_B, CHECKPOINT, KILL_CONTROLLER);
         // This record claims that the undo of the second step has started.
-        appendToJournalOnA("1 refused 1000000001000");
+        appendToJournalOnA("1 refused 1000000100000");
         takeOver("resume");
         assertThat(directory.resolve("undone")).exists();
         appendToJournalOnA("9 note step 3 attempt 9");
@@ -258,7 +258,7 @@ class TamperedTakeoverTest {
     }
 
     private void claimOnAThatThirdStepStarted() throws IOException {
-        appendToJournalOnA("1 refused 2000");
+        appendToJournalOnA("1 refused 200000");
     }
 
     private void appendToJournalOnA(String line) throws IOException {

@@ -413,6 +413,18 @@ class CommandResultsTest extends LocalShellsTestBase {
                 .containsExactly(code);
     }
 
+    @Test
+    void passesOutputOfStepWithNoLogToLaterSteps() throws Exception {
+        var result = apply("""
+            steps:
+              - {hosts: a, no_log: true, register: sum, command: {argv: [expr, 1234567, +, 7000000], read_only: true}}
+              - {hosts: a, copy: {dest: DIR/sum, content: "{{ sum.stdout }}", mode: "0600"}}
+            """);
+
+        assertThat(directory.resolve("sum")).hasContent("8234567");
+        assertThat(engine.store().journalPath(result.run())).content().doesNotContain("8234567");
+    }
+
     /** Only host a uses the secret, so host b must not receive the secret in order to mask it. */
     @Test
     void masksSecretInputThatCommandPrints() throws Exception {

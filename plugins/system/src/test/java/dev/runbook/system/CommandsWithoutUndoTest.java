@@ -73,7 +73,7 @@ class CommandsWithoutUndoTest extends LocalShellsTestBase {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void stopsAtCommandWithoutExitStatus(boolean noLog) throws Exception {
-        var leaveLog = "{shell: cd DIR/host-a/runs/* && touch program-2000.log, changed_when: false}";
+        var leaveLog = "{shell: cd DIR/host-a/runs/* && touch program-200000.log, changed_when: false}";
 
         var result = apply(play(WRITE, leaveLog, "{command: echo, no_log: " + noLog + "}"));
 

@@ -14,12 +14,19 @@ import java.util.stream.Stream;
  *
  * @param okCodes the exit statuses, or HTTP status codes, that mean success
  * @param repeatable whether the command may run again after an attempt that failed or has an unknown outcome
- * @param discardsOutput whether the output is neither stored nor reported
+ * @param discardsOutput whether the output is neither stored nor reported. Later steps still get a concealed result.
  * @param request the request to send, if the command is curl
  * @param resultName the name under which the host stores the result, if later steps can use the result
  * @param concealed true after {@link Action#conceal}, and otherwise empty. Later steps can still use the result.
  */
-public record CommandOptions(Map<String, SecretText> environment, List<Integer> okCodes, boolean repeatable, boolean discardsOutput, Optional<HttpRequest> request, Optional<String> resultName, Optional<Boolean> concealed) {
+public record CommandOptions(
+        Map<String, SecretText> environment,
+        List<Integer> okCodes,
+        boolean repeatable,
+        boolean discardsOutput,
+        Optional<HttpRequest> request,
+        Optional<String> resultName,
+        Optional<Boolean> concealed) {
 
     /**
      * The URL, headers and body of an HTTP request. They may contain secrets, so curl reads them from its standard
@@ -50,7 +57,6 @@ public record CommandOptions(Map<String, SecretText> environment, List<Integer> 
             List<Integer> okCodes,
             boolean repeatable,
             boolean discardsOutput,
-            
             Optional<HttpRequest> request,
             Optional<String> resultName) {
         this(environment, okCodes, repeatable, discardsOutput, request, resultName, Optional.empty());
@@ -63,8 +69,7 @@ public record CommandOptions(Map<String, SecretText> environment, List<Integer> 
 
     /** Creates command options that specify only environment variables and the exit statuses that mean success. */
     public static CommandOptions of(Map<String, SecretText> environment, List<Integer> okCodes) {
-        return new CommandOptions(
-                environment, okCodes, false, false, Optional.empty(), Optional.empty());
+        return new CommandOptions(environment, okCodes, false, false, Optional.empty(), Optional.empty());
     }
 
     public CommandOptions withResultName(String name) {
@@ -83,13 +88,7 @@ public record CommandOptions(Map<String, SecretText> environment, List<Integer> 
      */
     CommandOptions toUndoOptions() {
         return new CommandOptions(
-                environment,
-                List.of(0),
-                false,
-                discardsOutput,
-                Optional.empty(),
-                Optional.empty(),
-                concealed);
+                environment, List.of(0), false, discardsOutput, Optional.empty(), Optional.empty(), concealed);
     }
 
     Stream<SecretText> streamValuesThatMayContainSecrets() {

@@ -236,6 +236,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
         var stored = evaluation.findStoredOutcome().toMap();
         var entries = new ArrayList<StageOutcome.Entry>();
         var lost = new TreeMap<Integer, Set<String>>();
+        boolean hasSecrets = !secrets().values().isEmpty();
         if (!ended.unavailableHosts().isEmpty() && ended.failure().isEmpty()) {
             addResultsOfUnavailableHosts(ended.unavailableHosts(), entries);
         }
@@ -255,6 +256,9 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 if (result.isEmpty()) {
                     lost.computeIfAbsent(placement.step(), _ -> new TreeSet<>()).add(placement.executingHost());
                 }
+            }
+            if (hasSecrets) {
+                result = result.map(StageOutcome::markIfMasked);
             }
             result.ifPresent(known -> entries.add(new StageOutcome.Entry(placement.source(), known)));
         }

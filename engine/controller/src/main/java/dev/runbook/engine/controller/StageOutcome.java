@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The results of a stage in the terms of the interpreter, as the results file stores them.
@@ -23,6 +24,9 @@ import java.util.Optional;
 record StageOutcome(boolean isAborted, List<Entry> entries) {
     static final StageOutcome EMPTY = new StageOutcome(false, List.of());
     static final StageOutcome NOT_PLANNED = new StageOutcome(true, List.of());
+
+    /** One mask, or two adjacent ones. A longer row of asterisks is part of a banner. */
+    private static final Pattern MASK = Pattern.compile("(?<!\\*)(\\*{8}){1,2}(?!\\*)");
 
     record Entry(StepResult.Key key, StepResult result) {}
 
@@ -118,5 +122,14 @@ record StageOutcome(boolean isAborted, List<Entry> entries) {
                 ? result
                 : new StepResult(
                         result.status(), "", Optional.of(new CommandResult(code, "", "", false)), result.outputs());
+    }
+
+    /** Marks a result whose output has the mask of a secret. Call this method only if the run has secrets. */
+    static StepResult markIfMasked(StepResult result) {
+        boolean isMasked = result.command()
+                .filter(output -> MASK.matcher(output.stdout()).find()
+                        || MASK.matcher(output.stderr()).find())
+                .isPresent();
+        return new StepResult(result.status(), result.message(), result.command(), result.outputs(), isMasked);
     }
 }

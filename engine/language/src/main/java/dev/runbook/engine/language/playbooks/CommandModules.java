@@ -8,6 +8,7 @@ import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.formats.text.CommandWrappers;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
@@ -36,9 +37,6 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
 
     /** The value of {@link #UNDO} that runs the command again after the rollback has restored the files. */
     private static final String REPEAT = "repeat";
-
-    /** The environment variable that carries a command line with a private value. */
-    private static final String PRIVATE_COMMAND = "RUNBOOK_COMMAND";
 
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)|\\$\\{(\\w+)}|^~(?=/|$)|[^$]+|\\$");
 
@@ -188,20 +186,25 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         var shell = arguments.takeText("executable", "/bin/sh");
         var argv = usesShell ? List.of(shell, "-c", line) : words.orElseGet(() -> CommandText.splitCommandLine(line));
 
+        if (argv.isEmpty()) {
+            throw new IllegalArgumentException("the command must not be empty");
+        }
         Object written = usesShell ? line : argv;
         if (!usesShell && arguments.takeFlag("expand_argument_vars", true)) {
             argv = expandVariables(argv);
         }
         if (arguments.values().containsKey("stdin")) {
             var input = arguments.takeText("stdin") + (arguments.takeFlag("stdin_add_newline", true) ? "\n" : "");
-            argv = prepend(List.of("sh", "-c", "printf %s \"$0\" | \"$@\"", input), argv);
+            argv = prepend(CommandWrappers.INPUT, prepend(List.of(input), argv));
         }
         boolean isPrivate = scope.hasReadPrivateValue();
         var environment = TaskEvaluator.readEnvironment(scope);
         if (isPrivate) {
             // Journals store the arguments of a command, but only the names of the secrets in its environment.
-            environment.put(PRIVATE_COMMAND, scope.protect(SecretText.of(CommandText.formatCommandLine(argv))));
-            argv = List.of("sh", "-c", "eval \"unset %1$s; exec $%1$s\"".formatted(PRIVATE_COMMAND));
+            environment.put(
+                    CommandWrappers.PRIVATE_VARIABLE,
+                    scope.protect(SecretText.of(CommandText.formatCommandLine(argv))));
+            argv = CommandWrappers.PRIVATE;
         }
         var launcher = switchUser(List.of());
         argv = prepend(launcher, argv);
@@ -303,7 +306,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                                                     + part.group().replace("~", "$HOME") + "\"}\""
                                             : CommandText.formatCommandLine(List.of(part.group())));
                         }));
-        return List.of("sh", "-c", words.collect(Collectors.joining(" ", "exec ", "")));
+        return prepend(CommandWrappers.EXPANSION, List.of(words.collect(Collectors.joining(" "))));
     }
 
     private List<String> switchUser(List<String> argv) {

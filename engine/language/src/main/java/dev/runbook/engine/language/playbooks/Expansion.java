@@ -43,6 +43,9 @@ final class Expansion {
     /** Counts the reads of private variables. An evaluation during which the count grows has a private result. */
     int privateReads;
 
+    /** Counts the reads of results whose output has a mask in place of a secret. */
+    int maskedReads;
+
     /** Whether a forecast has used a value that may be different in the run. It then cannot predict a failure. */
     boolean hasEstimates;
 

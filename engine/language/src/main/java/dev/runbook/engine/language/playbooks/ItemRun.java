@@ -171,6 +171,13 @@ final class ItemRun {
                 || (output.isPresent() && CommandModules.hasReadPrivateData(command, output.get()));
     }
 
+    /** Returns whether a secret is masked in the output. The output of a concealed command is never masked. */
+    boolean hasMaskedOutput() {
+        return getConcealment() != Concealment.ALL_VALUES
+                && step.filter(done -> done.hasResult() && done.getResult().isMasked())
+                        .isPresent();
+    }
+
     boolean isWaiting() {
         return continuation.isPresent();
     }
@@ -212,6 +219,7 @@ final class ItemRun {
             isSkipped = true;
             return;
         }
+        int maskedReads = expansion.maskedReads;
         try {
             evaluation = Optional.of(
                     trackPrivateReads(() -> stages.evaluate(task, () -> new TaskEvaluator(createScope()).evaluate())));
@@ -224,6 +232,14 @@ final class ItemRun {
             isSkipped = true;
             evaluation = Optional.empty();
             return;
+        }
+        if ((owner.hasMaskedItems() || expansion.maskedReads > maskedReads)
+                && !task.getModule().matches("debug|assert|fail")) {
+            // The asterisks would replace a password in a file, or match every name in a shell.
+            throw Refusals.create(
+                    "expression-failed",
+                    "the arguments use a result in which a secret is masked",
+                    "set `no_log: true` on the task that registers the result");
         }
         if (!(evaluated.outcome() instanceof Outcome.Meta) && doubt.isEmpty()) {
             task.findRole().ifPresent(role -> owner.state.startedRoles.add(role.identity()));

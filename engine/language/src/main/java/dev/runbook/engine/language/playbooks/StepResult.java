@@ -8,10 +8,12 @@ import java.util.Optional;
  * What one step has done for one host.
  *
  * @param message the cause of a failure, and otherwise empty
- * @param command the complete and unmasked result of the step's command, also if its exit status has failed the step
+ * @param command the complete result of the step's command, also if its exit status has failed the step
  * @param outputs the step's planned outputs
+ * @param isMasked whether a secret has been replaced in the output of the command
  */
-public record StepResult(Status status, String message, Optional<CommandResult> command, Map<String, Object> outputs) {
+public record StepResult(
+        Status status, String message, Optional<CommandResult> command, Map<String, Object> outputs, boolean isMasked) {
 
     /** The outcome of the step's actions, before any keyword of the task is applied. */
     public enum Status {
@@ -35,6 +37,10 @@ public record StepResult(Status status, String message, Optional<CommandResult> 
 
     public StepResult {
         outputs = Map.copyOf(outputs);
+    }
+
+    public StepResult(Status status, String message, Optional<CommandResult> command, Map<String, Object> outputs) {
+        this(status, message, command, outputs, false);
     }
 
     static StepResult ofRead(CommandResult output) {

@@ -37,6 +37,7 @@ final class TaskRun {
     private final Deque<Map<String, Object>> iterations = new ArrayDeque<>();
     private boolean isLoop;
     private boolean hasPrivateItems;
+    private boolean hasMaskedItems;
     private Optional<String> unknownItems = Optional.empty();
     private Duration itemPause = Duration.ZERO;
 
@@ -62,6 +63,7 @@ final class TaskRun {
         }
         var loop = new TaskLoop(createScope(Map.of()));
         int privateReads = expansion.privateReads;
+        int maskedReads = expansion.maskedReads;
         try {
             itemPause = expansion.stages.evaluate(task, loop::getPause);
             iterations.addAll(expansion.stages.evaluate(task, loop::listIterations));
@@ -75,6 +77,12 @@ final class TaskRun {
             item.failEvaluation(e);
         }
         hasPrivateItems = expansion.privateReads > privateReads;
+        hasMaskedItems = expansion.maskedReads > maskedReads;
+    }
+
+    /** Returns whether the items of the loop derive from output in which a secret is masked. */
+    boolean hasMaskedItems() {
+        return hasMaskedItems;
     }
 
     /** Starts items until one has to wait for the end of the stage. */
@@ -151,10 +159,24 @@ final class TaskRun {
         return new LazyMap(List.of("results", "changed"), fields, fields);
     }
 
+    /** Returns the result for a later task, and reports output that is not the command's own. */
+    private Object readResult() {
+        if (items.stream().anyMatch(ItemRun::hasMaskedOutput)) {
+            expansion.maskedReads++;
+            expansion.report(Problem.at(
+                            task.own().position(),
+                            "masked-output",
+                            "the output of this task contains a secret, so later tasks see asterisks in its place",
+                            "to pass on the real output, set `no_log: true` on this task")
+                    .asWarning());
+        }
+        return getResult();
+    }
+
     /** Returns the task's result as a variable. */
     private Variable toVariable() {
         return new Variable(
-                this::getResult, () -> items.stream().anyMatch(ItemRun::isPrivate), Optional.of(getChange()));
+                this::readResult, () -> items.stream().anyMatch(ItemRun::isPrivate), Optional.of(getChange()));
     }
 
     /** Stores the task's variables. No host sees them before all hosts have evaluated the task. */

@@ -2,6 +2,7 @@ package dev.runbook.engine.runtime.execute;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.engine.runtime.journal.RunPlan;
+import dev.runbook.engine.runtime.plan.HostPlan;
 import java.util.HashMap;
 import java.util.List;
 
@@ -9,12 +10,11 @@ import java.util.List;
  * Assigns the sequence numbers that identify actions in the journal on each host. An action keeps its number across
  * retries unless it must be executed again.
  *
- * <p>A number is {@code (epoch - 1) * 10^13 + kind * 10^12 + step * 1000 + position}. The kind is 0 for a forward action,
+ * <p>A number is {@code (epoch - 1) * 10^13 + kind * 10^12 + step * 10^5 + position}. The kind is 0 for a forward action,
  * 1 for an undo action, and 2 for an undo action of a restart duty. commands.sh, services.sh and command-files.sh read these digits too.
  */
 public final class ActionSequenceNumbers {
-    /** The maximum number of actions per step, and also of undo actions per step. */
-    private static final long PER_STEP = 1000;
+    private static final long PER_STEP = HostPlan.MAX_ACTIONS;
 
     private static final long PER_KIND = 1_000_000_000_000L;
     private static final long FIRST_UNDO = PER_KIND;

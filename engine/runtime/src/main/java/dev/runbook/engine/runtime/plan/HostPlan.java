@@ -2,6 +2,7 @@ package dev.runbook.engine.runtime.plan;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import java.util.ArrayList;
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
  */
 public record HostPlan(
         List<Action> actions, List<String> notes, List<FileDiff> diffs, Optional<List<HandlerTrigger>> triggers) {
+    /** The maximum number of actions of a step on one host, and also of its undo actions. A copied tree has two for each file. */
+    public static final int MAX_ACTIONS = 100_000;
+
     /** The plan for a host on which the step's {@code when} condition is false. */
     static final HostPlan CONDITION_FALSE =
             new HostPlan(List.of(), List.of("skipped: the `when` condition is false on this host"), List.of());
@@ -74,5 +78,16 @@ public record HostPlan(
 
     HostPlan withTriggers(Optional<List<HandlerTrigger>> triggers) {
         return new HostPlan(actions, notes, diffs, triggers);
+    }
+
+    /** Returns whether the actions, or their undo actions, are more than the journal of a host can number. */
+    static boolean exceedsLimit(List<Action> actions) {
+        int undos = 0;
+        for (var action : actions) {
+            if (action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var undo)) {
+                undos += undo.size();
+            }
+        }
+        return Math.max(actions.size(), undos) > MAX_ACTIONS;
     }
 }

@@ -560,6 +560,13 @@ public final class Planner {
                     state = action.predictState(before);
                     actions.add(concealer.inspect(action, step.call().type(), concealment, context, before, state));
                 }
+                if (HostPlan.exceedsLimit(actions)) {
+                    reportProblem(Problem.at(
+                            step.position(),
+                            "too-many-actions",
+                            "the step needs more than " + HostPlan.MAX_ACTIONS + " actions on " + host,
+                            "split the step"));
+                }
                 ReadOnlyPathCheck.findProblems(actions, context).forEach(this::reportProblem);
                 PrivilegeCheck.findProblem(actions, context).ifPresent(this::reportProblem);
                 states.put(host, state);

@@ -249,7 +249,7 @@ final class ActionBatchExecution {
                 return ActionResultParser.parseActionResult(change, written, watch);
             }
             listener.onWaiting(index, written.describeFailure());
-            shell.sendScript(BatchScriptRenderer.renderRetryPause(batch, index, Duration.ofSeconds(1)));
+            shell.sendScript(BatchScriptRenderer.renderRetryPause(index, Duration.ofSeconds(1)));
             var pause = awaitScriptResult(index);
             if (pause.status() != 0) {
                 return ActionResultParser.parseActionResult(change, pause, watch);

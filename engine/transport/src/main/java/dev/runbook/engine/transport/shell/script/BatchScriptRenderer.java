@@ -73,13 +73,8 @@ public final class BatchScriptRenderer {
     }
 
     /** Renders a shell call that pauses before a failed action is retried, and lets the batch continue. */
-    public static String renderRetryPause(ActionBatch batch, int index, Duration delay) {
-        return renderFunctionCall(
-                "rb_pause_before_retry",
-                List.of(
-                        Integer.toString(index),
-                        formatSeconds(delay),
-                        Long.toString(batch.numbers().get(index))));
+    public static String renderRetryPause(int index, Duration delay) {
+        return renderFunctionCall("rb_pause_before_retry", List.of(Integer.toString(index), formatSeconds(delay)));
     }
 
     /** Renders a script, with the result index 0, that marks its shell as the receiver of a file for a run. */

@@ -2,12 +2,15 @@ package dev.runbook.engine.transport.shell.script;
 
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
+import dev.runbook.engine.formats.text.CommandWrappers;
 import dev.runbook.engine.formats.text.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -37,17 +40,31 @@ final class CommandScriptRenderer {
         var input = options.request()
                 .map(request -> renderCurlConfig(request, secrets) + "compressed\n")
                 .orElse("");
+        var environment = new TreeMap<>(options.environment());
+        var privateLine =
+                argv.equals(CommandWrappers.PRIVATE) ? environment.remove(CommandWrappers.PRIVATE_VARIABLE) : null;
+        if (privateLine != null) {
+            argv = CommandText.splitCommandLine(secrets.substituteSecretValues(privateLine));
+        }
+        int inputIndex = CommandWrappers.INPUT.size();
+        if (argv.size() > inputIndex + 1 && argv.subList(0, inputIndex).equals(CommandWrappers.INPUT)) {
+            input = argv.get(inputIndex);
+            argv = argv.subList(inputIndex + 1, argv.size());
+        }
         var mask = command.isConcealed() ? "concealed" : renderSecretMaskingScript(secrets);
+        boolean isNeededLater = command.isConcealed() && options.resultName().isPresent();
         var words = new ArrayList<>(List.of(
                 "rb_with_options",
                 user,
                 options.okCodes().stream().map(String::valueOf).collect(Collectors.joining(" ")),
-                options.discardsOutput() ? "d" : mask,
-                renderEnvironment(options.environment(), secrets),
+                options.discardsOutput() && !isNeededLater ? "d" : mask,
+                renderEnvironment(environment, secrets),
                 options.request().isPresent() ? "request" : "command",
                 ShellQuoter.quote(input) + " " + ShellQuoter.quoteAll(argv)));
         words.addAll(call);
-        words.add(argv.getFirst());
+        // Messages show this name. It must be neither a private value nor the shell of a wrapper.
+        boolean isExpanded = argv.subList(0, argv.size() - 1).equals(CommandWrappers.EXPANSION);
+        words.add(privateLine != null || isExpanded ? "the command" : argv.getFirst());
         return words;
     }
 

@@ -219,15 +219,7 @@ rb_report_result() { # program
 }
 
 # Lets the batch continue after a failed attempt, and waits before the next attempt.
-rb_pause_before_retry() { # index seconds action-number
-    # Only the controller evaluates `until`. An attempt that it has rejected must not stay recorded as a success,
-    # because the next attempt and a resumed run would then skip the command.
-    if [ "$rb_pending" = "done $3, " ]; then
-        rb_number=$3
-        rb_store_status -1
-        rb_record_status failed
-        rb_pending="failed $3, "
-    fi
+rb_pause_before_retry() { # index seconds
     rb_stopped=
     rb_run_action "$1" - Pause read-only rb_pause "$2"
 }

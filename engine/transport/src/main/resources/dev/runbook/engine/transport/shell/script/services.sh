@@ -180,7 +180,7 @@ rb_find_related_units() { # unit
 
 # Sets rb_unit_record to the path of a unit's record in the current step. See ActionSequenceNumbers.
 rb_locate_unit_record() { # unit
-    rb_unit_record=$rb_run/unit-$((rb_number % 1000000000000 / 1000))-$1
+    rb_unit_record=$rb_run/unit-$((rb_number % 1000000000000 / 100000))-$1
 }
 
 rb_record_unit_state() { # unit

@@ -33,6 +33,8 @@ rb_run_and_log_status() { # command...
 rb_become_command() { # command...
     # rb_print_supervisor defines this function. bash warns about a locale that the host lacks.
     rb_set_environment 2>/dev/null
+    # These words are CommandWrappers.EXPANSION.
+    if [ "$#" = 4 ] && [ "$1 $2 $3" = "sh -c eval exec \"\$0\"" ]; then eval "set -- $4"; fi
     rb_require_executable "$1"
     exec "$@" 2>&5 5>&- 7>&- 8>&-
 }

@@ -1,0 +1,25 @@
+package dev.runbook.engine.formats.text;
+
+import java.util.List;
+
+/**
+ * The words that the interpreter puts around the command of a task, from the outside in. Each wrapper is a valid command,
+ * so a plan shows what it does. The transport removes the wrappers and does their work itself, because a shell would
+ * appear in {@code pgrep -f} and would change the status of a missing binary.
+ */
+public final class CommandWrappers {
+    /** The environment variable that carries a command line with a private value. */
+    public static final String PRIVATE_VARIABLE = "RUNBOOK_COMMAND";
+
+    /** Runs the command line in {@link #PRIVATE_VARIABLE}. */
+    public static final List<String> PRIVATE =
+            List.of("sh", "-c", "eval \"unset %1$s; exec $%1$s\"".formatted(PRIVATE_VARIABLE));
+
+    /** Precedes the standard input and the command. */
+    public static final List<String> INPUT = List.of("sh", "-c", "printf %s \"$0\" | \"$@\"");
+
+    /** Precedes a command line whose variables the host expands. supervisor.sh removes this wrapper. */
+    public static final List<String> EXPANSION = List.of("sh", "-c", "eval exec \"$0\"");
+
+    private CommandWrappers() {}
+}
