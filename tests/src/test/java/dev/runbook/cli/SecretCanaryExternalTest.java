@@ -150,9 +150,12 @@ class SecretCanaryExternalTest {
         var killed = runRunbook("apply", LoginAccount.SRE, "/ok", "--yes");
         assertThat(killed.exitCode()).as("exit code of%n%s", killed).isEqualTo(128 + 9);
 
-        var resumed = takeOver("resume", killed).expect(ExitCode.DONE);
+        takeOver("resume", killed).expect(ExitCode.DONE);
 
-        assertThat(resumed.stdout()).contains(MASKED_OUTPUT);
+        assertThat(new CliRunner(directory.resolve("second"))
+                        .run("runs", "show", killed.runId())
+                        .stdout())
+                .contains(MASKED_OUTPUT);
         assertFilesWithCanaryOnHosts(KEY);
     }
 
@@ -219,7 +222,7 @@ class SecretCanaryExternalTest {
 
     private CliResult takeOver(String command, CliResult earlier) {
         var host = fleet.nodes().getLast().name();
-        return run("second", LoginAccount.SRE, command, earlier.runId(), "--details", "--from-node", host, "--yes");
+        return run("second", LoginAccount.SRE, command, earlier.runId(), "--from-node", host, "--yes");
     }
 
     /** Plans or applies the runbook, and writes every kind of report. */

@@ -201,7 +201,6 @@ class SecretCanaryTest {
                         "other-state",
                         "resume",
                         id,
-                        "--details",
                         "--from-node",
                         "local",
                         "--trust-plan",
@@ -214,7 +213,7 @@ class SecretCanaryTest {
                         secretsFile)
                 .expect(ExitCode.DONE);
 
-        assertThat(result.stdout()).contains("last saw ********");
+        assertThat(run("other-state", "runs", "show", id).stdout()).contains("last saw ********");
         assertThat(directory.resolve("target/key")).hasContent("second: " + secret);
         assertThat(requests).containsExactly("/step Bearer SECRET SECRET");
         assertThat(result.toString()).contains("finally: Notify: omitted");

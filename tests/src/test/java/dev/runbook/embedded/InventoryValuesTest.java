@@ -6,6 +6,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.runtime.execute.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,11 +104,21 @@ class InventoryValuesTest extends LocalShellsTestBase {
             strings = {
                 "{debug: '{{ item }}', loop: '{{ list }}'}",
                 "{debug: x, when: 'list[1] | length > 0'}",
-                "{command: {argv: '{{ list }}', read_only: true}}",
-                "{command: {argv: [pwd], read_only: true}, register: result, until: 'list[1] == result.stdout'}"
+                "{command: {argv: '{{ list }}', read_only: true}}"
             })
     void rejectsUnreadableValueInEveryPartOfStep(String step) throws Exception {
         assertRejected("steps: [" + step + "]", "jinja-unsupported", "inventory.yml:22:");
+    }
+
+    @Test
+    void failsRunIfRetryConditionUsesUnreadableValue() throws Exception {
+        var result = apply(
+                "steps: [{hosts: a, command: {argv: [pwd], read_only: true}, register: result, until: 'result.stdout in list'}]");
+
+        assertThat(result.outcome())
+                .isInstanceOf(RunOutcome.RolledBackOutcome.class)
+                .asString()
+                .contains("inventory.yml:22:");
     }
 
     @Test

@@ -124,6 +124,26 @@ class TypedStepPlansTest {
                 .anyMatch(summary -> summary.contains(message));
     }
 
+    /** In a later stage, this error would come after the first change. */
+    @Test
+    void plansHandlerThatRestartsEtcdInFirstStage() throws Exception {
+        chooseClusterFor("maintain");
+
+        plan("""
+            hosts: etcd
+            handlers: [{name: restart, service: {name: etcd, state: restarted}}]
+            steps:
+              - {copy: {dest: /etc/app.conf, content: new, owner: root}, notify: restart}
+              - meta: flush_handlers
+              - verify:
+            """);
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .extracting(Problem::code)
+                .containsOnly("no-such-unit");
+    }
+
     /** The interpreter recognizes the steps that must succeed by their need for the facts of a plugin. */
     @Test
     void everyEtcdStepRequiresFacts() {

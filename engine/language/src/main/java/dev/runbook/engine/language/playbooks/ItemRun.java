@@ -311,6 +311,7 @@ final class ItemRun {
         boolean mayKeepVariable = owner.register.isPresent() && !owner.notification.isCertain();
         return isOneStep
                 && typed.map(RunbookPlay.Single::step)
+                        .filter(StepSafeguards::mustSucceed)
                         .filter(StepSafeguards::isClusterWide)
                         .isEmpty()
                 && !isJudged(evaluated)

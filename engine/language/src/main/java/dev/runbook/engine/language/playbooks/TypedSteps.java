@@ -93,8 +93,10 @@ final class TypedSteps {
         var hosts = expansion.writer.hosts();
         boolean runsEverywhere =
                 expansion.selectStepHosts(hosts).stream().allMatch(host -> running.contains(host.name()));
-        hasSkippedClusterStep |=
-                !runsEverywhere && expansion.stages.hasStarted() && StepSafeguards.isClusterWide(definition);
+        hasSkippedClusterStep |= !runsEverywhere
+                && expansion.stages.hasStarted()
+                && StepSafeguards.mustSucceed(definition)
+                && StepSafeguards.isClusterWide(definition);
         var step = expansion.writer.createStep(
                 reached.size(),
                 task.describe(),

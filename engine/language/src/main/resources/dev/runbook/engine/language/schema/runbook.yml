@@ -186,7 +186,7 @@ $defs:
       changed_when: {description: 'A condition that decides whether the step has changed something.', $ref: '#/$defs/step/properties/when'}
       failed_when: {description: 'A condition that decides whether the step has failed.', $ref: '#/$defs/step/properties/when'}
       register: {description: 'The variable that receives the result of the step.', type: string}
-      loop_control: {description: 'The settings of the loop, such as `loop_var` and `label`.', type: object}
+      loop_control: {description: 'The settings of the loop, such as `loop_var`, `label` and `break_when`.', type: object}
       ignore_errors: {description: 'Whether the run continues if the step fails.', $ref: '#/$defs/step/properties/no_log'}
       diff: {description: 'Whether the plan shows the changes to a file.', $ref: '#/$defs/step/properties/no_log'}
       no_log:
