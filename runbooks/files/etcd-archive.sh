@@ -351,8 +351,10 @@ take_snapshot() {
     [ -z "$unavailable" ] || fail "$unavailable"
     require_same_log
     publish "$log/snapshot-$first_index-$now-$revision.db.$extension"
-    rm "$log/next-snapshot"
     archive_log
+    # Without this check, a snapshot and the open segment could displace each other in every run.
+    [ -n "$(list "$log"/snapshot-*)" ] || fail "$archive has no room for a snapshot, because $constraint"
+    rm "$log/next-snapshot"
 }
 
 take_snapshot_in_turn() {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
-/** The listing of the archive on one host. docs/how-to/continuous-backup.md describes the layout. */
+/** The listing of the archive on one host. runbooks/files/etcd-archive.sh describes the layout. */
 record HostArchive(ArchiverStatus status, List<ArchivedLog> logs) {
     private static final String LOG = "(?<log>log-\\d+-\\w+)";
     private static final String TIME = "(?<time>\\d{1,12})";

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the archiver on three real members through a week of faults. A real etcd replays points of the reported windows,
- * and the result must equal the record of the writer. {@code -Dsegments=21 -Dpoints=10} is the full week, and {@code -Dseed}
+ * and the result must equal the record of the writer. {@code -Dsegments=21 -Dpoints=5} is the full week, and {@code -Dseed}
  * selects other points.
  */
 @Tag("slow")
