@@ -40,8 +40,10 @@ public record ControlPlaneState(
         done
         """;
 
+    /** A script that lists the services, except for the archiver, whose timer changes its state at any time. */
     private static final String SERVICES = """
-        systemctl list-units --type=service --state=running,failed --no-legend --plain | awk '{ print $1, $3, $4 }'
+        systemctl list-units --type=service --state=running,failed --no-legend --plain |
+                awk '!/^runbook-etcd-archive/ { print $1, $3, $4 }'
         """;
 
     /**

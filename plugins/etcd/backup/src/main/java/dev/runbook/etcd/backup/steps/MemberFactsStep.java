@@ -37,7 +37,7 @@ public final class MemberFactsStep extends ControlPlaneStep<MemberFactsStep.Para
                 new StepOutputDeclaration(
                         "ca_file",
                         ValueType.STRING,
-                        "Path of the CA certificate that verifies the member. Empty without TLS, and with --auto-tls."),
+                        "Path of the CA certificate that verifies the member. Empty if the member uses no TLS or a self-signed certificate."),
                 new StepOutputDeclaration(
                         "cert_file", ValueType.STRING, "Path of a client certificate. Empty if the member needs none."),
                 new StepOutputDeclaration(

@@ -173,7 +173,7 @@ public final class ArchiveReader {
 
     private UnreachablePointException explainRefusal(List<UnreachablePointException> refusals) {
         var windows = findWindows().stream().map(RecoverableWindow::describe).toList();
-        var details = (windows.isEmpty() ? "" : ". The archive covers " + String.join(", and ", windows))
+        var details = (windows.isEmpty() ? "" : ". The archive covers at least " + String.join(", and ", windows))
                 + (failures.isEmpty() ? "" : ". Problems: " + String.join("; ", failures));
         if (!refusals.isEmpty()) {
             var first = refusals.getFirst();

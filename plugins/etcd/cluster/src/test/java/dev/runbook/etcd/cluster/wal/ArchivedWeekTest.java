@@ -416,7 +416,7 @@ class ArchivedWeekTest {
     private void assertRefused(long revision, ArchivingHost... sources) {
         assertThatThrownBy(() -> findPoint(new ArchiveReader(list(sources)), new RecoveryTarget.Revision(revision)))
                 .isInstanceOf(UnreachablePointException.class)
-                .hasMessageContaining("The archive covers revisions");
+                .hasMessageContaining("The archive covers at least revisions");
     }
 
     private ArchiveReader.Point findPoint(ArchiveReader reader, RecoveryTarget target)
