@@ -47,7 +47,7 @@ class TraceDifferentialTest extends LocalShellsTestBase {
         int done = 0;
         int failing = 0;
         while (done < playbooks.size()) {
-            for (var expected : runAnsible(playbooks.subList(done, Math.min(playbooks.size(), done + BATCH_SIZE)))) {
+            for (var expected : runAnsible(selectBatch(playbooks.subList(done, playbooks.size())))) {
                 var playbook = playbooks.get(done++);
                 failing += expected.failedHosts().isEmpty() ? 0 : 1;
                 try {
@@ -65,6 +65,20 @@ class TraceDifferentialTest extends LocalShellsTestBase {
             System.out.printf("%d playbooks, %d with an unhandled failure, different: %s%n", done, failing, different);
         }
         assertThat(different).as("seeds with another trace").isEmpty();
+    }
+
+    /** After a rescued failure with run_once, Ansible leaves hosts out of the next playbook, so such a playbook ends a batch. */
+    private static List<Path> selectBatch(List<Path> remaining) throws IOException {
+        var batch = new ArrayList<Path>();
+        for (var playbook : remaining) {
+            batch.add(playbook);
+            var text = Files.readString(playbook.resolve("site.yml"));
+            if (batch.size() == BATCH_SIZE
+                    || (text.contains("rescue:") && (text.contains("run_once") || text.contains("include_tasks")))) {
+                break;
+            }
+        }
+        return batch;
     }
 
     private void compare(Path playbook, Trace expected) throws Exception {

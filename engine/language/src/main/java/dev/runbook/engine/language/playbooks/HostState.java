@@ -97,6 +97,13 @@ final class HostState {
         }
     }
 
+    /** Leaves a block, an include or a role. The enclosing block sees at most one failure. */
+    void leaveBlock() {
+        while (failures.size() > 1) {
+            failures.removeLast();
+        }
+    }
+
     void finishPlay() {
         playVariables.clear();
         topics.clear();

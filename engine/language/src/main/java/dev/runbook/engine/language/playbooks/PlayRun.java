@@ -371,6 +371,7 @@ final class PlayRun {
     private void runRole(PlayNode.RoleRun node, List<HostState> hosts) {
         run(node.dependencies(), hosts);
         run(node.tasks(), hosts);
+        hosts.forEach(HostState::leaveBlock);
         var identity = node.role().identity();
         for (var host : listActive(hosts)) {
             if (host.startedRoles.contains(identity)) {
@@ -432,6 +433,7 @@ final class PlayRun {
         var failedTwice =
                 hosts.stream().filter(host -> !host.failures.isEmpty()).toList();
         runInDoubt(rescued, failed -> run(block.rescue(), failed));
+        hosts.stream().filter(host -> !rescued.containsKey(host)).forEach(HostState::leaveBlock);
         failUnrescuedHosts(failedTwice, block.position());
     }
 
@@ -442,12 +444,18 @@ final class PlayRun {
             earlier.put(host, List.copyOf(host.failures));
             host.failures.clear();
         }
-        run(block.always(), hosts);
+        // As in Ansible, each further failure that a host shares with another host skips one more section of the block.
+        run(
+                block.always(),
+                hosts.stream()
+                        .filter(host -> earlier.getOrDefault(host, List.of()).size() < 2)
+                        .toList());
         earlier.forEach((host, failures) -> {
             if (host.failures.isEmpty()) {
                 host.failures.addAll(failures);
             }
         });
+        hosts.forEach(HostState::leaveBlock);
     }
 
     /** Fails the run if one of the hosts, which share the failure of another host, has no {@code rescue} section ahead. */
@@ -650,7 +658,7 @@ final class PlayRun {
 
     private void warnAboutSharedFailure(Task task, boolean runsOnce) {
         var summary = runsOnce
-                ? "after a failure with `run_once`, the innermost `rescue` handles only the first host. Ansible then continues without the other hosts, but this run fails unless an outer `rescue` handles them"
+                ? "after a failure with `run_once`, the other hosts skip the next section of the task's block. Ansible then continues without them, but this run fails unless an outer `rescue` handles them"
                 : "after a `rescue` with `any_errors_fatal`, all hosts continue. Ansible leaves the hosts on which the task has succeeded out of later plays";
         task.findInherited(runsOnce ? "run_once" : "any_errors_fatal")
                 .ifPresent(keyword -> expansion.report(Problem.at(keyword.position(), "ansible-difference", summary, "")
@@ -741,7 +749,9 @@ final class PlayRun {
         }
         openIncludes.push(task.own().position());
         try {
+            var entering = loaded.isEmpty() ? List.<HostState>of() : listActive(play.batch);
             loaded.forEach(Runnable::run);
+            entering.forEach(HostState::leaveBlock);
         } finally {
             openIncludes.pop();
         }
