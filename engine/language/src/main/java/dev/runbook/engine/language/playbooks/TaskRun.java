@@ -97,8 +97,8 @@ final class TaskRun {
                     return;
                 }
                 items.forEach(item -> visible.putAll(item.variables));
-                register.ifPresent(name ->
-                        visible.put(name, new Variable(previous::getResult, previous::isPrivate, Optional.empty())));
+                register.ifPresent(name -> visible.put(
+                        name, new Variable(() -> getResultWithItem(previous), previous::isPrivate, Optional.empty())));
             }
             var item = new ItemRun(this, iterations.removeFirst(), visible, doubt, hasPrivateItems);
             items.add(item);
@@ -134,6 +134,14 @@ final class TaskRun {
         return topics;
     }
 
+    private static Map<Object, Object> getResultWithItem(ItemRun item) {
+        var fields = item.getResult();
+        Map<Object, Object> result =
+                TaskResults.isKnown(fields) ? new LinkedHashMap<>(fields) : LazyMap.transform(fields, value -> value);
+        result.putAll(item.loopVariables);
+        return result;
+    }
+
     private Object getResult() {
         if (unknownItems.isPresent()) {
             throw MissingValueException.unknown(unknownItems.get());
@@ -141,15 +149,7 @@ final class TaskRun {
         if (!isLoop) {
             return items.getFirst().getResult();
         }
-        var results = new ArrayList<Map<Object, Object>>();
-        for (var item : items) {
-            var fields = item.getResult();
-            Map<Object, Object> result = TaskResults.isKnown(fields)
-                    ? new LinkedHashMap<>(fields)
-                    : LazyMap.transform(fields, value -> value);
-            result.putAll(item.loopVariables);
-            results.add(result);
-        }
+        var results = items.stream().map(TaskRun::getResultWithItem).toList();
         if (results.stream().allMatch(TaskResults::isKnown)) {
             return TaskResults.ofLoop(results);
         }
