@@ -194,6 +194,20 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void reportsThePathThatFileModuleHasWritten() throws Exception {
+        write("a.j2", "text");
+
+        succeed(PLAY + """
+                    - {file: {path: DIR/new, state: directory}, register: made}
+                    - {template: {src: a.j2, dest: '{{ made.path }}{{ item }}'}, loop: ['', /b], register: written}
+                    - assert: {that: made.stderr is undefined}
+                    - copy: {content: '{{ written.results | map(attribute="dest") | join(" ") }}', dest: DIR/paths}
+                """);
+
+        assertThat(directory.resolve("paths")).hasContent(directory + "/new/a.j2 " + directory + "/new/b");
+    }
+
+    @Test
     void quotesTheConditionOfUntilAsItWasWritten() throws Exception {
         var result =
                 apply(PLAY + "    - {command: 'true', register: check, until: check.rc == 1, retries: 1, delay: 0}");
@@ -417,7 +431,7 @@ class PlaybooksTest extends LocalShellsTestBase {
             {command: 'true', become_flags: -i}                                                | become_flags
             {command: 'true', args: {chdir: '~'}}                                              | ~
             {command: 'true', register: r, failed_when: r.delta is defined}                    | delta
-            {copy: {content: x, dest: DIR/x}, register: r, changed_when: r.dest is defined} | dest
+            {copy: {content: x, dest: DIR/x}, register: r, changed_when: r.size is defined} | size
             """)
     void refusesTaskWithItsLineBeforeAnyChange(String task, String cause) throws Exception {
         assertThat(plan(PLAY + "    - copy: {content: x, dest: DIR/first}\n    - " + task))

@@ -15,6 +15,7 @@ import dev.runbook.engine.controller.SimulatedNodeFactory;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoader;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.runtime.plan.PlannedStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,6 +90,41 @@ class TypedStepPlansTest {
         assertThat(describePlan(wrapper + "- {hosts: etcd, set_fact: {done: true}}"))
                 .isNotEmpty()
                 .isEqualTo(describePlan(wrapper));
+    }
+
+    @Test
+    void forecastsSameRestoreAfterTaskThatEndsStage() throws Exception {
+        var file = chooseClusterFor("restore");
+        var wrapper = "inputs_from: %1$s\nsteps:\n%2$s- include: %1$s\n";
+
+        var result = plan(wrapper.formatted(file, "- {hosts: etcd, ping: {}, ignore_errors: true}\n"));
+
+        assertThat(result).as("%s", problems).isInstanceOf(PlanResult.PreparedPlan.class);
+        try (var prepared = (PlanResult.PreparedPlan) result) {
+            assertThat(describeActions(prepared.plan().forecast().orElseThrow().steps()))
+                    .isEqualTo(describePlan(wrapper.formatted(file, "")));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, unchecked-restart", "true, unsafe-stage-boundary"})
+    void refusesToLetKubeletsRestartAllMembersAtOnce(boolean endsStage, String code) throws Exception {
+        chooseClusterFor("restore");
+
+        plan("""
+                - hosts: etcd
+                  gather_facts: false
+                  tasks:
+                    - service: {name: kubelet, state: stopped}
+                    - copy: {content: changed, dest: /etc/kubernetes/manifests/etcd.yaml}
+                      ignore_errors: %s
+                    - service: {name: kubelet, state: started}
+                """.formatted(endsStage));
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .extracting(Problem::code)
+                .containsOnly(code);
     }
 
     @Test
@@ -189,13 +225,17 @@ class TypedStepPlansTest {
         assertThat(result).as("%s", problems).isInstanceOf(PlanResult.PreparedPlan.class);
         try (var prepared = (PlanResult.PreparedPlan) result) {
             assertThat(prepared.plan().forecast()).isEmpty();
-            var lines = new ArrayList<String>();
-            for (var step : prepared.plan().steps()) {
-                step.actionsByHost()
-                        .forEach((host, actions) -> actions.forEach(
-                                action -> lines.add(step.name() + " on " + host + ": " + action.describe())));
-            }
-            return lines;
+            return describeActions(prepared.plan().steps());
         }
+    }
+
+    private static List<String> describeActions(List<PlannedStep> steps) {
+        var lines = new ArrayList<String>();
+        for (var step : steps) {
+            step.actionsByHost()
+                    .forEach((host, actions) -> actions.forEach(
+                            action -> lines.add(step.name() + " on " + host + ": " + action.describe())));
+        }
+        return lines;
     }
 }

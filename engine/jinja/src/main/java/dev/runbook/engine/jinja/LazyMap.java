@@ -75,7 +75,7 @@ public final class LazyMap extends AbstractMap<Object, Object> {
                         || (names.contains("*")
                                 && !key.toString()
                                         .matches(
-                                                "skip\\w+|unreachable|msg|rc|attempts|results|json|failed_when_result")))) {
+                                                "skip\\w+|unreachable|msg|rc|std(out|err)(_lines)?|attempts|results|json|failed_when_result")))) {
             throw JinjaException.unsupported("the field \"" + key + "\" of this result");
         }
         return map instanceof LazyMap lazy ? lazy.fallback.apply(key) : createUndefinedEntry(key);

@@ -49,6 +49,9 @@ final class Expansion {
     /** Whether a forecast has used a value that may be different in the run. It then cannot predict a failure. */
     boolean hasEstimates;
 
+    /** Whether a forecast has passed an {@code include_vars} task whose file it could not read. */
+    boolean hasUnreadVariables;
+
     /** Whether a forecast has met a host, or a file of tasks, that only the run can name. */
     boolean mayUseAnyHost;
 

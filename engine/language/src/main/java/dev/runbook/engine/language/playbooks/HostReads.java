@@ -104,6 +104,18 @@ final class HostReads {
         throw new JinjaException(JinjaException.Kind.UNDEFINED, "the home directory of " + user + " is undefined");
     }
 
+    /** Returns where a copy has put a file, given a destination that may be a directory. */
+    String getWrittenPath(InventoryHost host, String destination, String fileName) {
+        var prefix = destination.endsWith("/") ? destination : destination + "/";
+        var script = "if [ -d \"$0\" ]; then echo tree; elif [ -d \"${0%/*}/\" ]; then echo inside; fi";
+        var answer = query(host, script, prefix + fileName);
+        if (answer.isEmpty()) {
+            return destination;
+        }
+        // For a directory with several files, Ansible reports the directory that has received it.
+        return answer.contains("tree") ? prefix : prefix + fileName;
+    }
+
     /** Returns the lines that a read-only script prints. It runs once for each host and value of {@code $0}. */
     private List<String> query(InventoryHost host, String script, String argument) {
         var action = new RunCommandAction(

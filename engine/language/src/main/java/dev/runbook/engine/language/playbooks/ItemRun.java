@@ -360,7 +360,7 @@ final class ItemRun {
                                 : TaskResults.create(Map.of("ansible_facts", values)));
             }
             case Outcome.Message(var text) -> printMessage(evaluated, text);
-            case Outcome.Change(var type, var parameters, var flags, var destination) -> {
+            case Outcome.Change(var type, var parameters, var flags, var destination, var _) -> {
                 owner.state.moduleFlags.addAll(flags);
                 var written = write(
                         createKind(type, evaluated, evaluated.timeout()), parameters, describeEffects(destination));
@@ -640,7 +640,9 @@ final class ItemRun {
     /** Handles an error in a template or an argument. Like Ansible's own errors, it can be ignored or rescued. */
     void failEvaluation(JinjaException error) {
         concealment = createScope().findConcealment();
-        if (!Refusals.isTaskFailure(error)) {
+        if (expansion.hasUnreadVariables && step.isEmpty() && error.kind() == JinjaException.Kind.UNDEFINED) {
+            forecastUnknownArguments("the variables of an earlier `include_vars` task");
+        } else if (!Refusals.isTaskFailure(error)) {
             expansion.report(describe(error));
             addVerdict(Verdict.Status.FAILED, true);
             suppressFollowOnErrors();
@@ -715,6 +717,7 @@ final class ItemRun {
         // Such a task may define any variable.
         expansion.hasEstimates |= module.matches("include_.*|meta|setup")
                 || task.listFactNames().stream().anyMatch(name -> name.contains("{"));
+        expansion.hasUnreadVariables |= module.equals("include_vars");
         expansion.mayUseAnyHost |= task.includes("tasks|role");
         possibleFailure = Optional.of(subject);
         forgetResult(

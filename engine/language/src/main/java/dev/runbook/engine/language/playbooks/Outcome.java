@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** What one task does for one item on one host, after its arguments have been evaluated. */
 sealed interface Outcome {
@@ -39,8 +40,14 @@ sealed interface Outcome {
      *
      * @param flags the host's {@link ModuleArguments#flags} after the task
      * @param destination the path at or below which the step writes, if its arguments name one
+     * @param resultPaths the field {@code dest} or {@code path} of the result. Read it only after the step has succeeded.
      */
-    record Change(StepType<?> type, Record parameters, Set<String> flags, Optional<String> destination)
+    record Change(
+            StepType<?> type,
+            Record parameters,
+            Set<String> flags,
+            Optional<String> destination,
+            Map<String, Supplier<String>> resultPaths)
             implements Outcome {}
 
     /**

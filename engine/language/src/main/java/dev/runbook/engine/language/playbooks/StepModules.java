@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The modules for which the step types of plugins stand. */
 record StepModules(TaskScope scope, ModuleArguments arguments) {
@@ -95,7 +96,37 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                     "set `become: true` without `become_user` on the task, and set the `owner` and `group` of a file");
         }
 
-        return new Outcome.Change(type, parameters, arguments.flags(), destination);
+        return new Outcome.Change(
+                type, parameters, arguments.flags(), destination, describeResultPaths(module, values));
+    }
+
+    /** Returns the field in which Ansible's module reports the path that it has written. */
+    private Map<String, Supplier<String>> describeResultPaths(String module, Map<String, Object> values) {
+        if (scope.task.find("register").isEmpty()
+                || !(values.getOrDefault("dest", values.get("path")) instanceof String path)) {
+            return Map.of();
+        }
+        if (module.equals("file")) {
+            return Map.of(String.valueOf(values.get("state")).matches("touch|link|hard") ? "dest" : "path", () -> path);
+        }
+        if (module.equals("unarchive") || (module.equals("copy") && values.containsKey("content"))) {
+            return Map.of("dest", () -> path);
+        }
+        if (!module.matches("copy|template|get_url")) {
+            return Map.of();
+        }
+        var source = values.getOrDefault("src", values.get("url"));
+        String name;
+        if (source instanceof RenderedTemplate(var fileName, var _)) {
+            name = fileName;
+        } else if (source instanceof String text) {
+            var sourcePath = module.equals("get_url") ? text.replaceFirst("[?#].*", "") : text;
+            name = sourcePath.substring(sourcePath.lastIndexOf('/') + 1);
+        } else {
+            return Map.of();
+        }
+        var host = new TaskUser(scope).findHost();
+        return Map.of("dest", () -> scope.expansion.reads.getWrittenPath(host, path, name));
     }
 
     /** Does what Ansible's file modules do with facts of the host: expands a tilde, and ignores labels without SELinux. */

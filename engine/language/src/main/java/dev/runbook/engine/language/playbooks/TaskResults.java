@@ -83,6 +83,12 @@ final class TaskResults {
             }
         } else {
             fields.put("changed", step.status() == StepResult.Status.CHANGED);
+            if (outcome instanceof Outcome.Change change && !hasFailed) {
+                change.resultPaths().forEach((name, path) -> fields.put(name, path.get()));
+                if (change.type().name().equals("fetch") && step.outputs().get("path") instanceof String path) {
+                    fields.put("dest", path);
+                }
+            }
             boolean isRequest = outcome instanceof Outcome.Change change
                     && change.type().name().equals("uri");
             step.command()
@@ -100,7 +106,8 @@ final class TaskResults {
         } else if (outcome instanceof Outcome.Change change
                 && change.type().outputs().isEmpty()
                 && !change.type().name().matches("command|uri")) {
-            shape.putAll(createPartial(Map.of("stdout", "", "stdout_lines", "", "stderr", "", "stderr_lines", "")));
+            shape.putAll(createPartial(Map.of()));
+            change.resultPaths().keySet().forEach(name -> shape.put(name, ""));
         }
         Function<Object, Object> fields = key -> {
             var _ = LazyMap.lookUp(shape, key);

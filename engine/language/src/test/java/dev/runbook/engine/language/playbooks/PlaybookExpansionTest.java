@@ -120,6 +120,18 @@ class PlaybookExpansionTest {
     }
 
     @Test
+    void forecastsTaskThatUsesVariableFromFileOfTheRun() throws Exception {
+        var forecast = expand(PLAY + """
+                    - copy: {content: 'total: 3', dest: DIR/written.yml}
+                    - include_vars: DIR/written.yml
+                    - command: echo {{ total + 1 }}
+                """);
+
+        assertThat(problems).isEmpty();
+        assertThat(forecast.steps()).map(Step::name).contains("command");
+    }
+
+    @Test
     void forecastsEveryHostIfDelegateIsUnknown() throws Exception {
         var forecast = expand(PLAY + """
                     - {command: echo b, register: leader}

@@ -62,6 +62,15 @@ public interface PlanRule {
         return step.predicted();
     }
 
+    /**
+     * Returns a predicted state that the next stage could not learn from the hosts, so that no stage may end in it.
+     *
+     * @return a clause that completes "while ..."
+     */
+    default Optional<String> findStateThatBindsStage(Facts predicted) {
+        return Optional.empty();
+    }
+
     /** Returns whether hosts must wait for each other before and after the step, even with {@code strategy: free}. */
     default boolean requiresBarrier(StepType<?> type, RawStepParameter parameters, PlannedStep step, Facts facts) {
         return false;

@@ -175,7 +175,7 @@ public final class Planner {
             var step = scheduled.step();
             position = scheduled.position();
             if (checkedPositions.add(position)) {
-                stage.checkBoundary(position, earlierEffects).ifPresent(boundaryProblems::add);
+                stage.checkBoundary(position, earlierEffects, rules, predicted).ifPresent(boundaryProblems::add);
             }
             currentOutputs.clear();
             currentFailures.clear();
@@ -214,7 +214,8 @@ public final class Planner {
             }
         }
         if (!refused) {
-            stage.checkBoundary(loaded.selectedSteps().size(), earlierEffects).ifPresent(boundaryProblems::add);
+            stage.checkBoundary(loaded.selectedSteps().size(), earlierEffects, rules, predicted)
+                    .ifPresent(boundaryProblems::add);
         }
         if (!boundaryProblems.isEmpty()) {
             problems.add(boundaryProblems.getFirst());

@@ -1,9 +1,11 @@
 package dev.runbook.engine.runtime.plan;
 
+import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.HostStateFlag;
 import dev.runbook.engine.language.playbooks.Forecast;
 import dev.runbook.engine.language.playbooks.Progress;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -42,20 +44,32 @@ public record StageContext(
     }
 
     /** Returns an error if a stage ends at a position where the run must not depend on the controller's results. */
-    Optional<Problem> checkBoundary(int position, Set<HostStateFlag> flags) {
+    Optional<Problem> checkBoundary(int position, Set<HostStateFlag> flags, List<PlanRule> rules, Facts predicted) {
         var boundary = boundaries.get(position);
-        if (boundary == null || flags.stream().noneMatch(HostStateFlag::mustChangeOnAllHostsTogether)) {
+        if (boundary == null) {
             return Optional.empty();
         }
-        return Optional.of(
-                Problem.at(
-                        boundary.position(),
-                        "unsafe-stage-boundary",
-                        "a stage cannot end "
-                                + (flags.contains(HostStateFlag.COMMITTED)
-                                        ? "after the commit"
-                                        : "during an outage or an uncommitted change of the cluster")
-                                + ", but " + boundary.reason(),
-                        "obtain the value before the steps that change the cluster, or move the task into a separate run. To wait for a condition, use `wait-for`"));
+        if (flags.stream().anyMatch(HostStateFlag::mustChangeOnAllHostsTogether)) {
+            return Optional.of(refuse(
+                    boundary,
+                    flags.contains(HostStateFlag.COMMITTED)
+                            ? "after the commit"
+                            : "during an outage or an uncommitted change of the cluster"));
+        }
+        for (var rule : rules) {
+            var state = rule.findStateThatBindsStage(predicted);
+            if (state.isPresent()) {
+                return Optional.of(refuse(boundary, "while " + state.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Problem refuse(Progress.Boundary boundary, String when) {
+        return Problem.at(
+                boundary.position(),
+                "unsafe-stage-boundary",
+                "a stage cannot end " + when + ", but " + boundary.reason(),
+                "obtain the value before the steps that change the cluster, or move the task into a separate run. To wait for a condition, use `wait-for`");
     }
 }

@@ -10,6 +10,7 @@ import dev.runbook.api.step.StepType;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.runtime.plan.PlanRule;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import java.time.Duration;
 import java.util.Comparator;
@@ -66,6 +67,24 @@ public final class AvailabilityRule implements PlanRule {
         return createCheck(step)
                 .map(check -> step.predicted().with(check.predictAvailabilityAfterStep()))
                 .orElse(step.predicted());
+    }
+
+    /** A later stage would start the kubelets without knowing that they then restart all edited pods at once. */
+    @Override
+    public Optional<String> findStateThatBindsStage(Facts predicted) {
+        var availability = predicted.find(ControlPlaneAvailability.class);
+        if (availability.isEmpty()) {
+            return Optional.empty();
+        }
+        for (var service : ControlPlaneService.values()) {
+            for (var host : availability.get().listHostsWithService(service)) {
+                if (availability.get().getServiceState(host, service).hasPendingEdit()) {
+                    return Optional.of("the stopped kubelet on " + host + " has not applied the changed manifest of "
+                            + service.description());
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the check for a step, or empty if no step of the runbook can affect the control plane. */
