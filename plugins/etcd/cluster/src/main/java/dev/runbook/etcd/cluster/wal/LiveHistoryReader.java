@@ -111,10 +111,11 @@ final class LiveHistoryReader {
                 return Optional.empty();
             }
             long committed = Math.clamp(log.committedIndex(), applied, entries.lastIndex());
-            var later = ReplayWindow.ofCommittedEntries(database, member, entries, committed);
+            var tail = entries.startAt(applied);
+            var later = ReplayWindow.ofCommittedEntries(database, member, tail, committed);
             // A log records a commit only with its next entry, so the last write of an idle cluster looks uncommitted.
             if (!isCurrent(later) && followsLeader(member)) {
-                later = ReplayWindow.ofCommittedEntries(database, member, entries, entries.lastIndex());
+                later = ReplayWindow.ofCommittedEntries(database, member, tail, entries.lastIndex());
             }
             return isCurrent(later) ? Optional.of(new JoinedHistory(earlier, later)) : Optional.empty();
         } catch (IOException | InvalidSnapshotException e) {

@@ -27,7 +27,13 @@ public final class JoinedHistory implements ChangeHistory {
     @Override
     public void forEachNotableChange(Consumer<LoggedChange> visitor) throws InvalidSnapshotException {
         earlier.forEachNotableChange(visitor);
-        later.forEachNotableChange(skipOverlap(visitor));
+        // A short period may have no Lease renewal, without which it cannot recognize routine changes.
+        boolean knowsPrefixes = later.clock().prefixes().equals(clock.prefixes());
+        later.forEachNotableChange(skipOverlap(change -> {
+            if (knowsPrefixes || !change.isRoutine(clock)) {
+                visitor.accept(change);
+            }
+        }));
     }
 
     private Consumer<LoggedChange> skipOverlap(Consumer<LoggedChange> visitor) {

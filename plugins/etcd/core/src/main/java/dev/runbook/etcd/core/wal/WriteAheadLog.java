@@ -227,6 +227,13 @@ public final class WriteAheadLog {
             return firstIndex + size - 1;
         }
 
+        /** Returns the entries from an index, which must be within this span. */
+        public Span startAt(long index) {
+            var rest = new Span(index);
+            rest.appendFrom(this, lastIndex(), 0);
+            return rest;
+        }
+
         public long getTerm(long index) {
             return getEntry(index).getLong(2);
         }
