@@ -47,6 +47,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,6 +123,12 @@ class UndeleteFromHistoryTest {
                 "--encryption-provider-config",
                 Files.writeString(directory.resolve("encryption.yml"), ENCRYPTION)
                         .toString());
+    }
+
+    /** The objects of a deleted namespace go later, and would fall into the range of revisions of the next test. */
+    @AfterEach
+    void awaitDeletionOfNamespaces() throws IOException {
+        cluster.runShell("while kubectl get namespaces | grep Terminating; do sleep 1; done");
     }
 
     @AfterAll
