@@ -92,7 +92,7 @@ final class RestoreImpactPreview {
 
     /** Returns the snapshot that the plan restores, or empty if the runbook restores no snapshot. */
     private Optional<Path> findRestoredSnapshot() {
-        return ready.plan().steps().stream()
+        return ready.plan().withForecastSteps().steps().stream()
                 .filter(step -> step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
                 .flatMap(step -> step.hosts().values().stream())
                 .flatMap(host -> host.actions().stream())

@@ -18,6 +18,7 @@ import dev.runbook.etcd.operations.restore.RestoreReversal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -153,8 +154,17 @@ record RevertWorkflow(
 
     private ExitCode applyRestore(RestoreReversal reversal, RunbookLoadRequest request)
             throws UsageException, IOException {
-        return createApplyWorkflow()
-                .applyChecked(request, session.connections(), createSettings(), reversal::requireRestoresSnapshot);
+        var runs = new ArrayList<String>();
+        var code = createApplyWorkflow().applyChecked(request, session.connections(), createSettings(), prepared -> {
+            reversal.requireRestoresSnapshot(prepared);
+            runs.add(prepared.plan().run().id());
+        });
+        if (code != ExitCode.DONE) {
+            return code;
+        }
+        var skipped = reversal.findSkippedRestore(runs.getLast());
+        skipped.ifPresent(session.terminal()::printNote);
+        return skipped.isPresent() ? ExitCode.STUCK : code;
     }
 
     private ExitCode applyRunbook(RunbookLoadRequest request) throws UsageException, IOException {

@@ -45,6 +45,7 @@ record RunRecoveryWorkflow(
             return rollBack(run, decisions);
         }
         run.requireResumable();
+        run.describeStaleResults().ifPresent(terminal::printNote);
         var hosts = String.join(", ", run.startEvent().hosts());
         var question = run.state().phase() == RunState.RunPhase.BACKWARD
                 ? "Run " + run.runId() + " was rolling back. Continue the rollback on " + hosts + "?"

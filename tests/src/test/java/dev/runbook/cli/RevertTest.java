@@ -127,6 +127,45 @@ class RevertTest {
     }
 
     @Test
+    void revertsRestoreInLaterStageOrReportsThatItWasSkipped() throws IOException {
+        Files.writeString(directory.resolve("staged.yml"), """
+            hosts: etcd
+            inputs: {snapshot: path, status: {type: int, default: 0}}
+            steps:
+              - {command: {argv: [pwd], read_only: true}, register: ready}
+              - {include: restore, with: {snapshot: '{{ inputs.snapshot }}'}, when: ready.rc == inputs.status}
+            """);
+        var run = apply("staged.yml", "snapshot=" + backup);
+
+        assertThat(revert(run, "status=1").expect(ExitCode.STUCK).stderr())
+                .contains("is not reverted", "runbook apply restore -i");
+        assertThat(revert(run).expect(ExitCode.DONE).stdout())
+                .contains("upload snapshot.db to", "snapshot.db: revision 5");
+    }
+
+    @Test
+    void suggestsShippedRunbooksForRestoreOfPlaybook() throws IOException {
+        Files.writeString(directory.resolve("play.yml"), """
+            - hosts: etcd
+              gather_facts: false
+              tasks:
+                - preflight: {snapshot: '{{ backup }}'}
+                - snapshot:
+                - restore: {snapshot: '{{ backup }}'}
+                - stop-apiserver:
+                - stop-etcd:
+                - switch-data:
+                - start-etcd:
+                - verify:
+                - commit:
+                - start-apiserver:
+            """);
+
+        assertRefused(
+                revert(apply("play.yml", "backup=" + backup)), "runbook apply salvage -i", "runbook apply restore -i");
+    }
+
+    @Test
     void findsSnapshotInputWithAnotherName() {
         var run = apply("renamed-input.yml", "backup=" + backup);
 

@@ -9,11 +9,14 @@ import dev.runbook.cli.testing.ClusterShell;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.LocalHostInventory;
 import dev.runbook.cli.testing.OperatorShell;
+import dev.runbook.engine.controller.DecryptedFileCleaner;
+import dev.runbook.engine.controller.RunStore;
 import dev.runbook.engine.controller.reports.json.LineSchema;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -220,21 +223,57 @@ class StagedRunTest {
         write("extra.yml", "{word: plain, password: zq-42}");
         var run = killInSecondStage();
         assertThat(findFilesWithSecret()).isEmpty();
+        var decrypted = Files.createDirectories(directory.resolve("state/fetched/run-" + run));
+        Files.writeString(decrypted.resolve("snapshot.db"), "a later stage may upload this");
+        new DecryptedFileCleaner(new RunStore(directory.resolve("state")), Clock.systemUTC())
+                .removeUnusedRunFiles(run, _ -> {});
+        assertThat(decrypted).isNotEmptyDirectory();
 
         assertThat(run("resume", run, "-y").expect(ExitCode.BAD_INPUT).stderr()).contains("password", "-e @FILE");
-        run("resume", run, "-y", "-e", "@" + path("extra.yml")).expect(ExitCode.DONE);
+        assertThat(run("resume", run, "-y", "-e", "@" + path("extra.yml"))
+                        .expect(ExitCode.DONE)
+                        .stderr())
+                .contains("results from before the pause: 1 (command).");
 
         assertThat(directory.resolve("disk/out")).hasContent("first plain zq-42 Linux");
+        assertThat(decrypted).doesNotExist();
+    }
+
+    /** The simulated leader is cp3, whose address gives the lowest member ID. */
+    private void writeClusterInventory() throws IOException {
+        write("inventory.yml", """
+    all:
+      children:
+        etcd: {hosts: {cp3: {ip: 10.0.0.2}, cp1: {ip: 10.0.0.3}, cp2: {ip: 10.0.0.1}}}
+        kube_control_plane: {children: {etcd: {}}}
+    """);
+    }
+
+    @Test
+    void changesLeaderLastInRunbookButNotInPlaybook() throws IOException {
+        writeClusterInventory();
+        write("site.yml", """
+    hosts: etcd
+    serial: 1
+    steps:
+      - {name: Read, command: {argv: [pwd], read_only: true}, register: read}
+      - debug: "{{ read.rc }}"
+    """);
+        assertThat(runPlaybook("apply", "--simulate", "-y")
+                        .expect(ExitCode.DONE)
+                        .stdout())
+                .containsSubsequence("] Read [cp1]", "] Read [cp2]", "] Read [cp3]");
+
+        write("site.yml", "- {hosts: etcd, serial: 1, tasks: [{name: Read, command: pwd}]}");
+        assertThat(runPlaybook("plan", "--simulate", "--json")
+                        .expect(ExitCode.DONE)
+                        .stdout())
+                .containsSubsequence("Read [cp3]", "Read [cp1]", "Read [cp2]");
     }
 
     @Test
     void protectsControlPlaneInLaterStages() throws IOException {
-        write("inventory.yml", """
-    all:
-      children:
-        etcd: {hosts: {cp1: {}, cp2: {}, cp3: {}}}
-        kube_control_plane: {children: {etcd: {}}}
-    """);
+        writeClusterInventory();
         writeTasks("""
     - {command: "true", register: empty, changed_when: false}
     - file: {path: "/var/lib/etcd{{ empty.stdout }}", state: absent}

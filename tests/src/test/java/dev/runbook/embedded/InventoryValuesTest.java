@@ -6,7 +6,6 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
-import dev.runbook.engine.runtime.execute.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,28 +103,19 @@ class InventoryValuesTest extends LocalShellsTestBase {
             strings = {
                 "{debug: '{{ item }}', loop: '{{ list }}'}",
                 "{debug: x, when: 'list[1] | length > 0'}",
-                "{command: {argv: '{{ list }}', read_only: true}}"
+                "{command: {argv: '{{ list }}', read_only: true}}",
+                "{command: {argv: [pwd], read_only: true}, register: r, until: 'r.stdout in list'}",
+                "{command: {argv: [pwd], read_only: true}, register: r, failed_when: 'r.stdout in list'}"
             })
     void rejectsUnreadableValueInEveryPartOfStep(String step) throws Exception {
         assertRejected("steps: [" + step + "]", "jinja-unsupported", "inventory.yml:22:");
     }
 
     @Test
-    void failsRunIfRetryConditionUsesUnreadableValue() throws Exception {
-        var result = apply(
-                "steps: [{hosts: a, command: {argv: [pwd], read_only: true}, register: result, until: 'result.stdout in list'}]");
-
-        assertThat(result.outcome())
-                .isInstanceOf(RunOutcome.RolledBackOutcome.class)
-                .asString()
-                .contains("inventory.yml:22:");
-    }
-
-    @Test
     void comparesCommandResultWithReadablePartOfValue() throws Exception {
         apply("""
             steps:
-              - {register: one, hosts: a, command: {argv: [echo, one], read_only: true}}
+              - {register: one, hosts: a, command: {argv: [echo, one], read_only: true}, until: one.stdout == map.good}
               - {hosts: a, debug: "{{ one.stdout == map.good and gaps[1] is none }}"}
             """);
 

@@ -190,6 +190,10 @@ public record DecryptedFileCleaner(RunStore store, Clock clock) {
                 && (state.phase() != RunState.RunPhase.BACKWARD
                         || state.findLastCheckpoint().isPresent())
                 && !RunIdentityGenerator.isSimulatedRunId(run);
+        if (canContinue && state.plan().filter(plan -> !plan.hasLastStage()).isPresent()) {
+            // A stage that is not planned yet may upload any of the files.
+            return;
+        }
         var needed = LocalPathRewriter.findPendingTransfers(state).stream()
                 .map(Effect.ReadsControllerFile::source)
                 .filter(source -> canContinue && source.startsWith(directory))

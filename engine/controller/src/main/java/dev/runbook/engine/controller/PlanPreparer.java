@@ -283,7 +283,7 @@ final class PlanPreparer {
         var all = stages.map(Stages::combine).orElse(loaded);
         FactCollector.Result gathered;
         try (var progress = listener.onFactGathering(fleet)) {
-            gathered = StagePlanner.gatherFacts(engine, fleet, all, progress::onHostFinished);
+            gathered = StagePlanner.gatherFacts(engine.catalog(), engine.clock(), fleet, all, progress::onHostFinished);
         }
         // A forecast cannot show that the run only reads, so a run with stages skips no host by itself.
         return switch (UnreachableHostPolicy.decideWhetherToProceed(

@@ -4,12 +4,17 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.inventory.SecretResolver;
 import dev.runbook.engine.language.playbooks.HostReader;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
+import dev.runbook.engine.runtime.plan.PlanRule;
+import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,6 +33,10 @@ final class PlaybookHostReader implements HostReader, AutoCloseable {
 
         UnreadableHostException(List<Problem> problems) {
             this.problems = problems;
+        }
+
+        UnreadableHostException(UsageException cause) {
+            this(List.of(Problem.onCommandLine("unreachable", String.valueOf(cause.getMessage()), "")));
         }
     }
 
@@ -75,19 +84,26 @@ final class PlaybookHostReader implements HostReader, AutoCloseable {
             if (isSimulated || connector.isEmpty() || connector.get().isSimulated(hosts)) {
                 return Optional.empty();
             }
+        } catch (UsageException e) {
+            throw new UnreadableHostException(e);
+        }
+        return Optional.of(connect(hosts));
+    }
+
+    private NodeSet connect(List<InventoryHost> hosts) {
+        try {
             var missing = hosts.stream()
                     .filter(host -> !nodes.containsKey(host.name()) && !runNodes.containsKey(host.name()))
                     .toList();
             if (!missing.isEmpty()) {
-                nodes.putAll(connector.get().open(missing).nodes());
+                nodes.putAll(connector.orElseThrow().open(missing).nodes());
             }
         } catch (UsageException e) {
-            throw new UnreadableHostException(
-                    List.of(Problem.onCommandLine("unreachable", String.valueOf(e.getMessage()), "")));
+            throw new UnreadableHostException(e);
         }
         var selected = new LinkedHashMap<String, Node>();
         hosts.forEach(host -> selected.put(host.name(), runNodes.getOrDefault(host.name(), nodes.get(host.name()))));
-        return Optional.of(new NodeSet(selected));
+        return new NodeSet(selected);
     }
 
     @Override
@@ -134,6 +150,27 @@ final class PlaybookHostReader implements HostReader, AutoCloseable {
     @Override
     public void requireSameOutput(InventoryHost host, RunCommandAction command, String stdout) {
         facts.addCheck(host.name(), command, stdout);
+    }
+
+    @Override
+    public List<String> orderHosts(Catalog catalog, RunbookLoadResult.LoadedRunbook loaded, List<InventoryHost> hosts) {
+        var names = hosts.stream().map(InventoryHost::name).toList();
+        if (connector.isEmpty()
+                || hosts.size() < 2
+                || StagePlanner.findRequiredProviders(catalog, loaded).isEmpty()) {
+            return names;
+        }
+        // The order does not depend on the time.
+        var gathered = StagePlanner.gatherFacts(catalog, Clock.systemUTC(), connect(hosts), loaded, _ -> {})
+                .facts();
+        var ordered = new ArrayList<>(names);
+        // The hosts without facts come first, so that they fail the block before it changes another host.
+        ordered.removeAll(gathered.hosts().keySet());
+        ordered.addAll(names.stream()
+                .filter(gathered.hosts()::containsKey)
+                .sorted(Planner.orderBatches(catalog.extensions(PlanRule.class), gathered))
+                .toList());
+        return ordered;
     }
 
     @Override

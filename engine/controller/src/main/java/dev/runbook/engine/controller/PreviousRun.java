@@ -13,6 +13,7 @@ import dev.runbook.engine.runtime.execute.LocalPathRewriter;
 import dev.runbook.engine.runtime.execute.RevertScheduler;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
+import dev.runbook.engine.runtime.execute.StaleCheckFinder;
 import dev.runbook.engine.runtime.journal.HostPlanFile.StoredPlan;
 import dev.runbook.engine.runtime.journal.JournalFile;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -112,6 +113,24 @@ public final class PreviousRun {
         store.recordUntrustedPlanDigest(id, untrustedPlanDigest);
         DurableFile.replace(writeNextJournal(journal, events), journal);
         return new PreviousRun(id, events, Optional.of(taken.claim()), Optional.of(lock));
+    }
+
+    /** Returns a warning for the operator if a resume would rely on checks that it cannot repeat. */
+    public Optional<String> describeStaleResults() {
+        var state = state();
+        if (state.plan().isEmpty() || state.phase() == RunState.RunPhase.BACKWARD || isCommitted()) {
+            return Optional.empty();
+        }
+        var steps = StaleCheckFinder.findStaleResults(state.plan().get(), state).stream()
+                .map(step -> (step.index() + 1) + " (" + step.name() + ")")
+                .toList();
+        if (steps.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "warning: these checks do not run again, and the remaining steps use their results from before the pause: "
+                        + String.join(", ", steps)
+                        + ". If those results may be out of date, roll back the run and start a new one.");
     }
 
     /**

@@ -3,6 +3,8 @@ package dev.runbook.engine.controller;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.Sha256;
+import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.language.playbooks.HostReader;
 import java.time.Duration;
@@ -39,6 +41,14 @@ record RecordingHostReader(HostReader live, ResultsFile results) implements Host
     @Override
     public List<String> readOnController(String key, Supplier<List<String>> source) {
         return results.remember("controller: " + key, Texts.class, () -> new Texts(live.readOnController(key, source)))
+                .values();
+    }
+
+    @Override
+    public List<String> orderHosts(Catalog catalog, RunbookLoadResult.LoadedRunbook loaded, List<InventoryHost> hosts) {
+        var names = hosts.stream().map(InventoryHost::name).toList();
+        return results.remember(
+                        "order of " + names, Texts.class, () -> new Texts(live.orderHosts(catalog, loaded, hosts)))
                 .values();
     }
 

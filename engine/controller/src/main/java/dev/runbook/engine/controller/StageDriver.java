@@ -362,7 +362,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
         }
         var nodes = new LinkedHashMap<>(fleet.nodes());
         nodes.keySet().removeAll(unavailable);
-        var gathered = StagePlanner.gatherFacts(engine, new NodeSet(nodes), steps, _ -> {});
+        var gathered = StagePlanner.gatherFacts(engine.catalog(), engine.clock(), new NodeSet(nodes), steps, _ -> {});
         if (!gathered.unreachable().isEmpty()) {
             throw new StagePlanner.RejectedStageException(gathered.unreachable());
         }

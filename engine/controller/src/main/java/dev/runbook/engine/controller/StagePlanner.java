@@ -16,6 +16,7 @@ import dev.runbook.engine.runtime.plan.StageContext;
 import dev.runbook.engine.runtime.plan.StageLayout;
 import dev.runbook.engine.runtime.plan.StepRequirementCollector;
 import dev.runbook.engine.transport.NodeSet;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,14 +46,18 @@ record StagePlanner(Engine engine, NodeSet fleet, RunIdentity run, ControllerFil
 
     /** Gathers the login facts of the hosts, and the facts of the plugins that the steps require. */
     static FactCollector.Result gatherFacts(
-            Engine engine, NodeSet fleet, RunbookLoadResult.LoadedRunbook loaded, Consumer<String> onHostFinished) {
-        var gatherers = findRequiredProviders(engine.catalog(), loaded).stream()
+            Catalog catalog,
+            Clock clock,
+            NodeSet fleet,
+            RunbookLoadResult.LoadedRunbook loaded,
+            Consumer<String> onHostFinished) {
+        var gatherers = findRequiredProviders(catalog, loaded).stream()
                 .map(provider -> provider.createGathererForRunbook(fleet, loaded))
                 .toList();
         return FactCollector.collectFacts(
                 fleet,
                 loaded.inventory().listHostsByGroup(),
-                fleet.findVirtualClock().orElse(engine.clock()),
+                fleet.findVirtualClock().orElse(clock),
                 gatherers,
                 onHostFinished);
     }

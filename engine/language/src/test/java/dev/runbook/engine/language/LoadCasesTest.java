@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs each directory under {@code load/cases} as one invocation. A case has runbook.yml, inventories, an {@code args}
@@ -33,6 +35,25 @@ public class LoadCasesTest {
     @MethodSource("cases")
     void loadsEachSampleRunbookWithExpectedResult(String name) throws IOException {
         assertLoadsWithExpectedResult(CASES.resolve(name));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1000, 1001})
+    void limitsNumberOfIncludes(int count, @TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("inventory.yml"), "all: {hosts: {a: {}}}");
+        Files.writeString(directory.resolve("part.yml"), "steps: [say: {text: x}]");
+        Files.writeString(
+                directory.resolve("runbook.yml"), "hosts: all\nsteps:\n" + "- include: part.yml\n".repeat(count));
+
+        var result = new RunbookLoader(SampleSteps.CATALOG).load(buildRequest(directory));
+
+        if (count == 1000) {
+            assertThat(result).isInstanceOf(RunbookLoadResult.LoadedRunbook.class);
+        } else {
+            assertThat(LoadResultFormatter.format(result))
+                    .containsOnlyOnce("error[")
+                    .contains("runbook.yml:1003:", "exceeds the limit of 1000");
+        }
     }
 
     public static void assertLoadsWithExpectedResult(Path directory) throws IOException {

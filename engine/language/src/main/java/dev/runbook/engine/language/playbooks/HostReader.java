@@ -2,6 +2,8 @@ package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +23,12 @@ public interface HostReader {
 
     /** Runs a command that changes nothing. Returns empty if the host is simulated or the command does not succeed. */
     Optional<CommandResult> read(InventoryHost host, RunCommandAction command);
+
+    /** Returns the names of the hosts of a runbook's serial block, in the order in which the plugins want them changed. */
+    default List<String> orderHosts(
+            Catalog catalog, RunbookLoadResult.LoadedRunbook loaded, List<InventoryHost> hosts) {
+        return hosts.stream().map(InventoryHost::name).toList();
+    }
 
     /** Makes the run refuse to start unless a read-only command still has the given standard output. */
     default void requireSameOutput(InventoryHost host, RunCommandAction command, String stdout) {}

@@ -8,6 +8,7 @@ import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ final class HostReads {
     static final class FirstStage {
         private final Map<String, Map<String, Object>> facts = new HashMap<>();
         private final Map<Query, Optional<CommandResult>> results = new HashMap<>();
+        private final Map<List<String>, List<String>> orders = new HashMap<>();
     }
 
     private record Query(String host, RunCommandAction action) {}
@@ -85,6 +87,18 @@ final class HostReads {
         }
         hosts.forEach(host -> latestFacts.put(host.name(), known.getOrDefault(host.name(), Map.of())));
         return Map.copyOf(known);
+    }
+
+    /** Sorts the hosts of a runbook's serial block, for example to change the leader of a cluster last. */
+    List<HostState> orderForBatches(List<HostState> states) {
+        var known = expansion.stages.hasStarted() ? new HashMap<List<String>, List<String>>() : firstStage.orders;
+        var hosts = states.stream().map(state -> state.host).toList();
+        var order = known.computeIfAbsent(
+                states.stream().map(HostState::name).toList(),
+                _ -> reader.orderHosts(expansion.catalog, expansion.loaded, hosts));
+        return states.stream()
+                .sorted(Comparator.comparingInt(state -> order.indexOf(state.name())))
+                .toList();
     }
 
     /** Returns the user of a host's connection, followed by the user who has logged in. */

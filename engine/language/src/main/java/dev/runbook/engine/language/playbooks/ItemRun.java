@@ -562,7 +562,7 @@ final class ItemRun {
             }
             doubt.ifPresent(subject -> forgetResult(subject, isChanged));
         } catch (MissingValueException e) {
-            SupportCheck.checkResultKeywords(task);
+            SupportCheck.checkResultKeywords(createScope());
             expansion.hasEstimates |= TaskLoop.findControl(task, "break_when").isPresent();
             forgetResult(e.subject(), task.findConstantCondition("changed_when").orElse(true));
             if (!evaluated.ignoresErrors()

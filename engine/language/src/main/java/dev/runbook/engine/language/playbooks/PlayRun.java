@@ -215,7 +215,7 @@ final class PlayRun {
 
     private void runBatches(PlayNode.Batches node, List<HostState> reached) {
         var block = node.block();
-        var hosts = intersect(expansion.selectStepHosts(block.hosts()), reached);
+        var hosts = expansion.reads.orderForBatches(intersect(expansion.selectStepHosts(block.hosts()), reached));
         int size = block.serial().orElseThrow();
         var all = wholeBatch;
         try {

@@ -8,8 +8,10 @@ import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
 import dev.runbook.engine.jinja.JinjaType;
 import dev.runbook.engine.jinja.TemplateChecker;
+import dev.runbook.engine.jinja.Values;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -34,7 +36,7 @@ final class SupportCheck {
                 .flatMap(YamlValue::streamScalars)
                 .filter(Scalar::isTemplate)
                 .forEach(text -> checkTemplate(JinjaTemplate.parseVariable(text), /* checksBranches= */ true));
-        checkResultKeywords(task);
+        checkResultKeywords(scope);
         if (task.getModule().equals("assert") && task.getCall().value() instanceof Mapping arguments) {
             Task.find(arguments, "that").ifPresent(SupportCheck::checkCondition);
         }
@@ -60,9 +62,46 @@ final class SupportCheck {
         }
     }
 
-    static void checkResultKeywords(Task task) {
+    static void checkResultKeywords(TaskScope scope) {
         for (var keyword : List.of("changed_when", "failed_when", "until")) {
-            task.find(keyword).ifPresent(SupportCheck::checkCondition);
+            scope.task.find(keyword).ifPresent(condition -> {
+                checkCondition(condition);
+                condition.streamScalars().filter(text -> !text.isNull()).forEach(text -> checkVariables(scope, text));
+            });
+        }
+    }
+
+    /** Refuses the unreadable variables of a condition, which an evaluation that stops at an unknown result does not reach. */
+    private static void checkVariables(TaskScope scope, Scalar condition) {
+        var paths = new ArrayList<List<String>>();
+        var _ = JinjaTemplate.parseCondition(condition)
+                .check(
+                        use -> {
+                            if (!use.isCalled()
+                                    && !use.isOptional()
+                                    && scope.isDefinedInFile(use.path().getFirst())) {
+                                paths.add(use.path());
+                            }
+                            return new TemplateChecker.Binding(1, JinjaType.ANY);
+                        },
+                        _ -> {},
+                        /* checksBranches= */ true);
+        for (var path : paths) {
+            try {
+                var value = scope.lookUp(path.getFirst());
+                for (var key : path.subList(1, path.size())) {
+                    value = value instanceof Map<?, ?> map ? map.get(key) : null;
+                }
+                if (value != null) {
+                    var _ = Values.requireComplete(value);
+                }
+            } catch (MissingValueException _) {
+                // The variable depends on a result, so only the run can read it.
+            } catch (JinjaException e) {
+                if (!Refusals.isTaskFailure(e)) {
+                    throw e.at(condition.position());
+                }
+            }
         }
     }
 

@@ -399,6 +399,13 @@ final class TaskScope implements PrivateValues {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Returns whether a variable comes from the inventory or from YAML, as opposed to a result, a fact or the interpreter. */
+    boolean isDefinedInFile(String name) {
+        return findWritten(upper, name)
+                .map(YamlValue.class::isInstance)
+                .orElseGet(() -> listVariableNames().contains(name));
+    }
+
     List<String> listVariableNames() {
         return Stream.concat(
                         state.host.vars().keySet().stream(),

@@ -18,11 +18,29 @@ import java.util.stream.IntStream;
  * why the check no longer holds. For example, a stopped member is not healthy. The exception is a check that a service
  * can be stopped safely, which also passes once the service is down.
  */
-final class StaleCheckFinder {
+public final class StaleCheckFinder {
     private StaleCheckFinder() {}
 
     /** Returns the finished steps that consist of checks and must run again before the run continues, in order. */
     static List<RunPlan.Step> findStaleSteps(RunPlan plan, RunState state) {
+        return findChecksBeforeRemainingWork(plan, state).stream()
+                .filter(step -> !hasUsedResult(step))
+                .toList();
+    }
+
+    /** Returns the checks that are stale but cannot run again, because the later stages are planned from their results. */
+    public static List<RunPlan.Step> findStaleResults(RunPlan plan, RunState state) {
+        return findChecksBeforeRemainingWork(plan, state).stream()
+                .filter(StaleCheckFinder::hasUsedResult)
+                .toList();
+    }
+
+    private static boolean hasUsedResult(RunPlan.Step step) {
+        return step.roles().contains(RunPlan.JUDGED)
+                || listNormalActions(step).stream().anyMatch(StaleCheckFinder::storesResult);
+    }
+
+    private static List<RunPlan.Step> findChecksBeforeRemainingWork(RunPlan plan, RunState state) {
         // A stage that is not planned yet may have changes.
         if (plan.hasLastStage()
                 && plan.steps().stream()
@@ -49,9 +67,7 @@ final class StaleCheckFinder {
                 hasChangedFiles = true;
             } else if (isFinished
                     && isCheckStep(step, actions)
-                    && (!hasChangedFiles || step.roles().contains(StepExecutionRole.VERIFIES_CLUSTER))
-                    // Later stages rest on a registered result, so it must not change.
-                    && actions.stream().noneMatch(StaleCheckFinder::storesResult)) {
+                    && (!hasChangedFiles || step.roles().contains(StepExecutionRole.VERIFIES_CLUSTER))) {
                 stale.addFirst(step);
             }
         }
@@ -80,7 +96,9 @@ final class StaleCheckFinder {
     }
 
     private static boolean isCheckStep(RunPlan.Step step, List<Action> actions) {
-        return !actions.isEmpty() && actions.stream().allMatch(Action::isRepeatableCheck) && !step.toleratesFailure();
+        return !actions.isEmpty()
+                && actions.stream().allMatch(Action::isRepeatableCheck)
+                && !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE);
     }
 
     static boolean storesResult(Action action) {

@@ -170,7 +170,7 @@ public final class Planner {
         var boundaryProblems = new ArrayList<Problem>();
         boolean previousWasFree = false;
         boolean previousWasFileStep = false;
-        var batchOrder = orderHosts(new PlanRule.PendingStep(facts, facts, Map.of(), Map.of()));
+        var batchOrder = orderBatches(rules, facts);
         for (var scheduled : ScheduledStep.schedule(loaded, facts, batchOrder)) {
             var step = scheduled.step();
             position = scheduled.position();
@@ -194,7 +194,7 @@ public final class Planner {
             }
             previousWasFileStep = fileStep;
             previousWasFree = free;
-            for (var part : rolling ? planned.splitByHost(orderHosts(pending)) : List.of(planned)) {
+            for (var part : rolling ? planned.splitByHost(orderHosts(rules, pending)) : List.of(planned)) {
                 applyRules(step, part, nodes);
                 steps.add(part);
                 recordPlacements(step, part, scopes);
@@ -282,7 +282,12 @@ public final class Planner {
         }
     }
 
-    private Comparator<String> orderHosts(PlanRule.PendingStep step) {
+    /** Returns the order in which a serial block changes the hosts that have the given facts. */
+    public static Comparator<String> orderBatches(List<PlanRule> rules, Facts facts) {
+        return orderHosts(rules, new PlanRule.PendingStep(facts, facts, Map.of(), Map.of()));
+    }
+
+    private static Comparator<String> orderHosts(List<PlanRule> rules, PlanRule.PendingStep step) {
         return rules.stream().map(rule -> rule.orderHosts(step)).reduce((_, _) -> 0, Comparator::thenComparing);
     }
 

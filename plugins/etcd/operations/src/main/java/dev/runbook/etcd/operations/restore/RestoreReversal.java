@@ -148,15 +148,38 @@ public final class RestoreReversal {
 
     /**
      * Checks the plan of the restore before it is shown. The plan must come from the recorded files, restore the
-     * snapshot of the revert, and start the members afterwards.
+     * snapshot of the revert, and start the members afterwards. A forecast counts, so call {@link #findSkippedRestore} after the run.
      */
     public void requireRestoresSnapshot(PlanResult.PreparedPlan prepared) throws UsageException {
         repetition.requireRecordedFiles(prepared);
         var snapshot = prepared.call().inputs().getOrDefault(findSnapshotInput(), "");
-        var steps = PlanJournalConverter.toJournalRecord(
-                        prepared.plan(), prepared.plan().run().planned())
+        var plan = prepared.plan().withForecastSteps();
+        var steps = PlanJournalConverter.toJournalRecord(plan, plan.run().planned())
                 .plan()
                 .steps();
+        // A forecast has no start of the members if their stop depends on a result.
+        boolean mayStartMembers = prepared.plan().forecast().isPresent() || startsMembers(steps);
+        if (!restoresSnapshot(steps, snapshot) || !mayStartMembers) {
+            throw repetition.createRefusal(
+                    "the new plan does not restore " + snapshot + " on the members",
+                    "Check the inputs and the conditions of the steps in "
+                            + prepared.call().runbookFile() + ".");
+        }
+    }
+
+    /** Returns an error if the successful run of the revert has not restored the snapshot, although its forecast did. */
+    public Optional<String> findSkippedRestore(String run) throws UsageException, IOException {
+        var finished = PreviousRun.of(run, store.readEventsBeforeCorruption(run));
+        var snapshot = finished.startEvent().call().inputs().getOrDefault(findSnapshotInput(), "");
+        var plan = finished.plan();
+        if (plan.stages().size() == 1 || (restoresSnapshot(plan.steps(), snapshot) && startsMembers(plan.steps()))) {
+            return Optional.empty();
+        }
+        return Optional.of("Run " + earlier.runId() + " is not reverted, because run " + run
+                + " has skipped the restore of " + snapshot + ".\n" + repetition.alternative());
+    }
+
+    private static boolean restoresSnapshot(List<RunPlan.Step> steps, String snapshot) {
         var actions = steps.stream().flatMap(RestoreReversal::streamActions).toList();
         var uploads = actions.stream()
                 .flatMap(action -> action instanceof TransferAction.SendFile send
@@ -168,16 +191,14 @@ public final class RestoreReversal {
                 .flatMap(action ->
                         action instanceof RestoreSnapshot restore ? Stream.of(restore.snapshot()) : Stream.empty())
                 .toList();
-        boolean startsMembers = steps.stream()
+        return !restored.isEmpty() && uploads.containsAll(restored);
+    }
+
+    private static boolean startsMembers(List<RunPlan.Step> steps) {
+        return steps.stream()
                 .dropWhile(step -> !step.roles().contains(ControlPlaneRoles.RESTORES_DATA))
                 .filter(step -> step.roles().contains(StepExecutionRole.STARTS_MEMBERS))
                 .anyMatch(step -> streamActions(step).findAny().isPresent());
-        if (restored.isEmpty() || !uploads.containsAll(restored) || !startsMembers) {
-            throw repetition.createRefusal(
-                    "the new plan does not restore " + snapshot + " on the members",
-                    "Check the inputs and the conditions of the steps in "
-                            + prepared.call().runbookFile() + ".");
-        }
     }
 
     private static Stream<Action> streamActions(RunPlan.Step step) {
