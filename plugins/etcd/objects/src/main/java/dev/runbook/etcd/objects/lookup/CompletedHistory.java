@@ -36,12 +36,23 @@ public final class CompletedHistory implements ChangeHistory {
      * An old value from outside the history.
      *
      * @param origin names the source, to follow the word "from"
-     * @param outdated whether the key was written again between this value and the change
      */
-    public record OldValue(MemorySegment bytes, String origin, boolean fromBackup, boolean outdated) {
+    public record OldValue(MemorySegment bytes, String origin, boolean fromBackup, Accuracy accuracy) {
         public String describe() {
-            return "from " + origin + (outdated ? ", which lacks the object's last change" : "");
+            return "from " + origin
+                    + switch (accuracy) {
+                        case EXACT -> "";
+                        case UNKNOWN -> ", which may lack the object's last change";
+                        case OUTDATED -> ", which lacks the object's last change";
+                    };
         }
+    }
+
+    /** Whether an old value is the version that the change replaced. */
+    public enum Accuracy {
+        EXACT,
+        UNKNOWN,
+        OUTDATED
     }
 
     private final ChangeHistory history;
@@ -90,7 +101,7 @@ public final class CompletedHistory implements ChangeHistory {
                 if (isSameChange(change, other)) {
                     found.putIfAbsent(
                             ChangeId.of(change),
-                            new OldValue(other.previousValue().get(), origin, false, false));
+                            new OldValue(other.previousValue().get(), origin, false, Accuracy.EXACT));
                 }
             }
         });
@@ -157,11 +168,14 @@ public final class CompletedHistory implements ChangeHistory {
                 || ObjectState.of(stored.value()).terminating()) {
             return false;
         }
+        var accuracy = isExact ? Accuracy.EXACT : Accuracy.OUTDATED;
+        if (change.previousRevision() == 0) {
+            // A request such as `etcdctl del` names no version, and writes between the backup and the log are unknown.
+            accuracy = backup.revision() < history.firstRevision() ? Accuracy.UNKNOWN : Accuracy.EXACT;
+        }
         // The backup is closed before the next one is opened.
         var copy = Arena.ofAuto().allocate(stored.value().byteSize()).copyFrom(stored.value());
-        found.put(
-                ChangeId.of(change),
-                new OldValue(copy, origin, true, stored.modRevision() < change.previousRevision()));
+        found.put(ChangeId.of(change), new OldValue(copy, origin, true, accuracy));
         return true;
     }
 
@@ -170,11 +184,11 @@ public final class CompletedHistory implements ChangeHistory {
         return Optional.ofNullable(found.get(ChangeId.of(change)));
     }
 
-    /** Describes the old values in a range of revisions that are earlier versions than the change replaced. */
+    /** Describes the old values in a range of revisions that may be earlier versions than the change replaced. */
     public List<String> describeOutdatedValues(long firstRevision, long lastRevision) {
         var texts = new TreeSet<String>();
         found.forEach((id, value) -> {
-            if (value.outdated() && firstRevision <= id.revision() && id.revision() <= lastRevision) {
+            if (value.accuracy() != Accuracy.EXACT && firstRevision <= id.revision() && id.revision() <= lastRevision) {
                 texts.add(RegistryKey.of(id.key()) + " comes " + value.describe());
             }
         });
