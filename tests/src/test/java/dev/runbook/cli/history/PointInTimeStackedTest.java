@@ -87,6 +87,42 @@ class PointInTimeStackedTest {
         fleet.runKubectl("delete", "configmap", "tunnel").requireSuccess("delete the object");
     }
 
+    /** A kubeadm host has neither etcdctl nor zstd, and its member runs in a container. */
+    @Test
+    void archivesMemberInStaticPod(@TempDir Path directory) throws Exception {
+        var cluster = ControlPlanes.stacked();
+        var hosts = cluster.fleet().nodes();
+        cluster.awaitHealthy();
+        var shell = new OperatorShell(directory);
+        shell.expectLargeTransfers();
+        shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
+
+        try {
+            var installed = shell.run("runbook apply continuous-backup HOSTS -e min_free_percent=0");
+            // At idle priority, a run can time out on a busy machine.
+            Poller.pollUntil("a successful run of the archiver", Duration.ofMinutes(3), () -> {
+                var run = hosts.getFirst()
+                        .exec(
+                                Duration.ofMinutes(3),
+                                "systemctl start runbook-etcd-archive || (journalctl -n 20 -u runbook-etcd-archive; exit 1)");
+                return run.succeeded() ? "" : run.toString();
+            });
+            assertThat(shell.run("runbook history HOSTS").stderr())
+                    .contains("The archive reaches back to ")
+                    .doesNotContain("has no continuous backup");
+            shell.run("runbook revert " + installed.runId() + " HOSTS");
+        } finally {
+            // Other tests share the cluster.
+            for (var host : hosts) {
+                host.exec("""
+                    systemctl stop 'runbook-etcd-archive*'
+                    rm -rf /var/lib/runbook-etcd-archive /etc/runbook-etcd-archive
+                    find /etc/systemd/system -name 'runbook-etcd-archive.*' -delete
+                    """).requireSuccess("remove the archive");
+            }
+        }
+    }
+
     @Tag("thorough")
     @Test
     void undoesDeletionOfNamespace(@TempDir Path directory) throws Exception {

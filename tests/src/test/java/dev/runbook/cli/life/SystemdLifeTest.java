@@ -120,6 +120,18 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     @Completes("continuous-backup")
     void startsContinuousBackup() {
         archiveRun = apply("continuous-backup", "min_free_percent=0").runId();
+
+        last.kill();
+        last.start();
+        members.awaitHealthy();
+
+        assertThat(run(last, """
+                systemctl is-active runbook-etcd-archive.timer
+                systemctl start runbook-etcd-archive || systemctl start runbook-etcd-archive
+                ls -d /var/lib/runbook-etcd-archive/log-* | wc -l
+                """))
+                .as("the state of the timer and the number of archived logs after a power failure")
+                .isEqualTo("active\n1");
     }
 
     @Test
