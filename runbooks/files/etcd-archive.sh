@@ -112,8 +112,10 @@ read_last_mark() { # log field
 }
 
 # Succeeds if the member has lost revisions that a log has, as when etcd has started with an empty data directory.
+# A log that began after the current one is from a restore that was rolled back. The member may never reach its revisions.
 is_ahead_of_member() { # log
-    [ "$1" != "$log" ] && [ "$(read_last_mark "$1" 3)" -gt "$revision" ]
+    if [ -n "$log" ] && printf '%s\n' "$log" "$1" | sort -C; then return 1; fi
+    [ "$(read_last_mark "$1" 3)" -gt "$revision" ]
 }
 
 # Prints a field of the name of a snapshot, or nothing if the snapshot does not exist.

@@ -2,13 +2,15 @@ package dev.runbook.etcd.cluster.archive;
 
 import java.time.Duration;
 import java.time.Instant;
+
 /**
  * A period in which every revision can be reconstructed from the archive. Both ends are included.
  *
  * @param start the time of the first snapshot
  * @param end the time at which an archiver last saw the log continue
+ * @param rolledBack whether the cluster has returned to the data from before this period
  */
-public record RecoverableWindow(long firstRevision, long lastRevision, Instant start, Instant end) {
+public record RecoverableWindow(long firstRevision, long lastRevision, Instant start, Instant end, boolean rolledBack) {
     /** A time is located between two Lease renewals, and an API server renews its Lease every 10 seconds. */
     static final Duration TIME_MARGIN = Duration.ofSeconds(15);
 
@@ -17,6 +19,7 @@ public record RecoverableWindow(long firstRevision, long lastRevision, Instant s
         var first = start.plus(TIME_MARGIN);
         var last = end.minus(TIME_MARGIN);
         return "revisions " + firstRevision + " to " + lastRevision
-                + (first.isAfter(last) ? "" : " (" + first + " to " + last + ")");
+                + (first.isAfter(last) ? "" : " (" + first + " to " + last + ")")
+                + (rolledBack ? " of a history that was rolled back" : "");
     }
 }

@@ -26,6 +26,7 @@ public final class Timeline {
 
     private final List<ArchivedLog> logs = new ArrayList<>();
     private final List<ArchiveMark> marks = new ArrayList<>();
+    private boolean rolledBack;
 
     private Timeline() {}
 
@@ -47,8 +48,24 @@ public final class Timeline {
             timeline.marks.addAll(log.marks());
             timeline.marks.sort(Comparator.comparingLong(ArchiveMark::index).thenComparing(ArchiveMark::time));
         }
+        for (var timeline : timelines) {
+            timeline.rolledBack = timelines.stream().anyMatch(other -> other.surrounds(timeline));
+        }
         timelines.sort(Comparator.comparingLong(Timeline::lastRevision).reversed());
         return List.copyOf(timelines);
+    }
+
+    private boolean surrounds(Timeline other) {
+        return marks.getFirst().time().isBefore(other.marks.getFirst().time())
+                && lastTime().isAfter(other.lastTime());
+    }
+
+    /**
+     * Returns whether the cluster has returned from this history to an earlier one. A restore raises the revision, so such
+     * a timeline usually has the highest revision without having the newest data.
+     */
+    public boolean isRolledBack() {
+        return rolledBack;
     }
 
     /** An erased member comes back with its old IDs, but within one history a member never goes backwards. */
@@ -197,8 +214,8 @@ public final class Timeline {
             reach = findReach(snapshot.index(), loader, failures);
             for (var mark : marks.reversed()) {
                 if (mark.index() <= reach && mark.revision() >= snapshot.revision() && hasSegmentAt(snapshot.index())) {
-                    windows.add(
-                            new RecoverableWindow(snapshot.revision(), mark.revision(), snapshot.time(), mark.time()));
+                    windows.add(new RecoverableWindow(
+                            snapshot.revision(), mark.revision(), snapshot.time(), mark.time(), rolledBack));
                     break;
                 }
             }

@@ -70,7 +70,7 @@ public final class ArchiveReader {
         failures = new LinkedHashSet<>(archive.failures());
     }
 
-    /** Describes what could not be read so far. */
+    /** Describes what could not be read so far, and any target that was ambiguous. */
     public List<String> failures() {
         return List.copyOf(failures);
     }
@@ -102,7 +102,9 @@ public final class ArchiveReader {
                         throw new IOException(problem.summary());
                     }
                     var window = findWindow(timeline, origin, snapshots.contents(file), target);
-                    return new Point(origin, file, window, window.locate(target));
+                    long index = window.locate(target);
+                    reportOtherHistories(timeline, target);
+                    return new Point(origin, file, window, index);
                 } catch (IOException | InvalidSnapshotException e) {
                     failures.add(origin.describe() + " cannot be read: " + e.getMessage());
                 } catch (UnreachablePointException e) {
@@ -117,21 +119,56 @@ public final class ArchiveReader {
         throw explainRefusal(refusals);
     }
 
-    /** After etcd has come back empty, two timelines can have the target. The one with more revisions comes first. */
+    /** Returns the timelines to try. The latest point is that with the most revisions, because etcd may have come back empty. */
     private List<Timeline> selectTimelines(RecoveryTarget target) {
         var begun = archive.timelines().stream()
                 .filter(timeline -> !listSnapshotsBefore(timeline, target).isEmpty())
                 .toList();
         return switch (target) {
             case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ ->
-                begun.stream().limit(1).toList();
-            case RecoveryTarget.Revision _, RecoveryTarget.Time _ ->
+                begun.stream()
+                        .filter(timeline -> !timeline.isRolledBack())
+                        .limit(1)
+                        .toList();
+            case RecoveryTarget.Revision revision -> selectNewestFirst(begun, revision);
+            case RecoveryTarget.Time _ ->
                 begun.stream()
                         .filter(timeline -> timeline.findIndexAfter(target).isPresent())
                         .findFirst()
                         .map(List::of)
                         .orElse(begun);
         };
+    }
+
+    /**
+     * Several histories can have the same revision. As in {@code history}, the number then refers to the one that was in use
+     * last, even if no archiver has seen the revision there yet.
+     */
+    private static List<Timeline> selectNewestFirst(List<Timeline> timelines, RecoveryTarget.Revision revision) {
+        var newestFirst = new ArrayList<>(timelines);
+        newestFirst.sort(Comparator.comparing(Timeline::lastTime).reversed());
+        var selected = new ArrayList<Timeline>();
+        for (var timeline : newestFirst) {
+            selected.add(timeline);
+            if (timeline.findIndexAfter(revision).isPresent()) {
+                break;
+            }
+        }
+        return selected;
+    }
+
+    private void reportOtherHistories(Timeline used, RecoveryTarget target) {
+        if (!(target instanceof RecoveryTarget.Revision(var revision))) {
+            return;
+        }
+        for (var other : archive.timelines()) {
+            if (!other.equals(used)
+                    && other.lastRevision() >= revision
+                    && !listSnapshotsBefore(other, target).isEmpty()) {
+                failures.add("revision " + revision + " also occurs in a history that ended at " + other.lastTime()
+                        + ". To restore that history, specify a time instead");
+            }
+        }
     }
 
     private static List<ArchivedFile.Snapshot> listSnapshotsBefore(Timeline timeline, RecoveryTarget target) {

@@ -182,6 +182,42 @@ class ArchivedWeekTest {
         checkSizeLimitHoldsWhileMemberIsDown();
     }
 
+    @Test
+    void prefersContinuedHistoryToRestoreThatWasRolledBack() throws Exception {
+        long shared = write();
+        a.archive(now, "");
+        var snapshot = saveSnapshot(a.member(), directory.resolve("restored.db"));
+        hosts.forEach(ArchivingHost::kill);
+        a.runShell("mv data retained");
+        var alone = Map.of("a", LocalEtcd.newPeerUrl());
+        restore(a.disk, snapshot, "a", alone, "restored");
+        a.start(alone, "restored");
+        readAllKeys(a.member());
+        a.archive(now.plusSeconds(60), "");
+        write();
+        write();
+        a.archive(now.plusSeconds(120), "");
+
+        a.kill();
+        a.runShell("rm -r data; mv retained data");
+        startMembers("original");
+        writes.tailMap(shared, false).clear();
+        long revision = put("after", "the rollback");
+        a.archive(now.plusSeconds(180), "");
+
+        assertThat(findWindows(a)).extracting(RecoverableWindow::rolledBack).containsExactly(false, true);
+        assertThat(assertReplays(new RecoveryTarget.Revision(revision), revision))
+                .singleElement()
+                .asString()
+                .contains("also occurs in a history that ended at " + now.plusSeconds(120));
+        assertThatThrownBy(() -> findPoint(new ArchiveReader(list(a)), new RecoveryTarget.Latest()))
+                .isInstanceOfSatisfying(
+                        UnreachablePointException.class,
+                        refusal -> assertThat(refusal.hint()).endsWith("until=" + revision));
+        a.archive(now.plus(Duration.ofDays(8)), "");
+        assertThat(findWindows(a)).extracting(RecoverableWindow::rolledBack).containsExactly(false);
+    }
+
     /** Writes the segments of a day, and returns the revision of a Lease renewal with the new time. */
     private long beginDay(int day) throws Exception {
         now = now.plus(Duration.ofDays(1));

@@ -91,6 +91,7 @@ record ArchiveChecks(ClusterView cluster, ShellCommandBuilder commands) {
     /** Returns a restore from the archive, if the archive has a higher revision than every other known copy. */
     Optional<NextStep> buildRestoreStep(List<RecoverySource> known, String downtime) {
         return archive().windows().stream()
+                .filter(window -> !window.rolledBack())
                 .max(Comparator.comparingLong(RecoverableWindow::lastRevision))
                 .filter(window -> known.stream().allMatch(source -> source.revision() < window.lastRevision()))
                 .map(window -> new NextStep(

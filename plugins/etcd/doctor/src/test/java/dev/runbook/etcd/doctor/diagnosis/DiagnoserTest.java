@@ -936,7 +936,7 @@ class DiagnoserTest {
     @Test
     void reportsWindowOfContinuousBackupAndHostsOnWhichItHasStalled() {
         var window = new RecoverableWindow(
-                10, 90, Instant.parse("2026-03-01T00:00:00Z"), Instant.parse("2026-03-08T00:00:00Z"));
+                10, 90, Instant.parse("2026-03-01T00:00:00Z"), Instant.parse("2026-03-08T00:00:00Z"), false);
         var archivers = List.of(
                 new ArchiverStatus("cp1", true, Optional.of(Duration.ofMinutes(1)), Optional.empty()),
                 new ArchiverStatus("cp2", true, Optional.of(Duration.ofHours(2)), Optional.empty()),
