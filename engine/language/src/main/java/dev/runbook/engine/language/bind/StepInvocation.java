@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A step type and its parameters, which have been validated as far as possible without a host. */
 public final class StepInvocation<P extends Record> {
@@ -30,6 +31,9 @@ public final class StepInvocation<P extends Record> {
     private final ParameterValue parameters;
     private final MappingEntry entry;
     private final InvocationEnvironment environment;
+
+    /** The converted form of parameters that are already evaluated. It depends on no input, and each rule asks for it. */
+    private volatile @Nullable RawStepParameter convertedHostParameters;
 
     StepInvocation(
             StepType<P> type,
@@ -118,9 +122,15 @@ public final class StepInvocation<P extends Record> {
     /** Returns the step parameters, evaluated as far as possible before host facts are gathered. */
     public RawStepParameter resolveStaticParameters(Map<String, Object> inputs) {
         var converter = new StaticParameterConverter(inputs);
-        return parameters instanceof ParameterValue.HostParameters
-                ? converter.convert(parameters)
-                : converter.convertFields(ParameterSchemaFactory.ofRecord(type.parameters()), parameters);
+        if (!(parameters instanceof ParameterValue.HostParameters)) {
+            return converter.convertFields(ParameterSchemaFactory.ofRecord(type.parameters()), parameters);
+        }
+        var converted = convertedHostParameters;
+        if (converted == null) {
+            converted = converter.convert(parameters);
+            convertedHostParameters = converted;
+        }
+        return converted;
     }
 
     /** Returns the step's preconditions and effects, as far as they are known before facts are gathered. */
