@@ -85,6 +85,13 @@ class CommandResultTest extends NodeContract {
     }
 
     @Test
+    void keepsEveryByteOfShortOutput() {
+        var outputs = Map.of(" a\\\\n %%s \\n", " a\\n %s ", "a\\0b\\n", "a\0b", "a\\nb\\n", "a\nb", "ä\\n", "ä");
+        outputs.forEach((format, expected) ->
+                assertThat(run(command(TIMEOUT, "printf", format)).stdout()).isEqualTo(expected));
+    }
+
+    @Test
     void reportsSignalsAndErrorsOfExec() {
         assertThat(run(shell("kill -KILL $$"))).isEqualTo(new CommandResult(-9, "", "", false));
         assertThat(run(shell("kill -TERM $$")).code()).isEqualTo(-15);

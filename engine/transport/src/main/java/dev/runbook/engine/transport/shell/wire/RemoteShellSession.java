@@ -82,9 +82,10 @@ public final class RemoteShellSession implements AutoCloseable {
         }
         var text = "{\n" + plugins.takeDefinitions() + script + "\n}\n";
         var bytes = text.getBytes(StandardCharsets.UTF_8);
-        // In some shells, `read` alters control characters and bytes outside ASCII.
+        // In some shells, `read` alters control characters and bytes outside ASCII. The record separator,
+        // which surrounds each stored stage, is not among them.
         boolean isReadByShell = bytes.length <= MAX_BYTES_READ_BY_SHELL
-                && text.chars().allMatch(next -> next == '\n' || (next >= ' ' && next <= '~'));
+                && text.chars().allMatch(next -> next == '\n' || next == '\036' || (next >= ' ' && next <= '~'));
         var header = isReadByShell ? text.lines().count() + " lines\n" : bytes.length + " bytes\n";
         writeToStandardInput(ByteBuffer.allocate(header.length() + bytes.length)
                 .put(header.getBytes(StandardCharsets.US_ASCII))

@@ -75,7 +75,7 @@ rb_evaluate_result() {
     rb_read_centiseconds
     rb_await_output
     rb_find_ending
-    rb_measure_output
+    rb_read_output_offsets 2>/dev/null || rb_measure_output
     case $rb_ending/$rb_command_kind in 0/request)
         rb_code=$(tail -c 3 /dev/fd/7)
         rb_ending=$rb_code
@@ -136,6 +136,19 @@ rb_measure_output() {
     fi
 }
 
+# Sets rb_sizes without starting a process. The collectors share the offsets of these descriptors, so the offsets are the
+# sizes until this shell edits the output. A kernel that does not track them in /proc makes this function fail.
+rb_read_output_offsets() {
+    rb_sizes=
+    for rb_item in 7 8; do
+        rb_size=0
+        if [ -s "/dev/fd/$rb_item" ]; then
+            read -r rb_word rb_size <"/proc/self/fdinfo/$rb_item" && [ "$rb_word" = pos: ] && [ "$rb_size" != 0 ] || return 1
+        fi
+        rb_sizes=${rb_sizes:+$rb_sizes }$rb_size
+    done
+}
+
 # Nothing reads the output of an undo command, or output that is discarded.
 rb_require_whole_output() {
     case $rb_ending in timeout | unstarted | unknown | stopped) return 0 ;; esac
@@ -175,10 +188,21 @@ rb_send_stream() { # name file bytes whole|end
     rb_size=$3
     [ "$4" = whole ] || [ "$3" -le 32768 ] || rb_size=32768
     rb_print_mark reserve "$rb_size"
-    if [ "$3" != 0 ]; then
+    if rb_read_single_line "$2" "$3"; then
+        printf '%s\n' "$rb_line" >&4 2>/dev/null || return 1
+    elif [ "$3" != 0 ]; then
         dd if="$2" bs=65536 skip=$(($3 - rb_size)) count="$rb_size" iflag=skip_bytes,count_bytes status=none >&4 2>/dev/null || return 1
     fi
     rb_print_mark "$1" "$rb_size" "$3"
+}
+
+# Sets rb_line if the output is one short line of ASCII text, which can be sent without starting a process. `read` drops
+# null bytes. The length reveals that, unless the file is still growing.
+rb_read_single_line() { # file bytes
+    [ "$rb_drained" = ++ ] && [ "$2" != 0 ] && [ "$2" -le 512 ] || return 1
+    { IFS= read -r rb_line <"$1"; } 2>/dev/null || return 1
+    case $rb_line in *[![:print:]]*) return 1 ;; esac
+    [ $((${#rb_line} + 1)) = "$2" ]
 }
 
 rb_send_stored_result() { # run number whole|end
