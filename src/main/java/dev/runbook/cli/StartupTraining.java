@@ -59,6 +59,17 @@ public final class StartupTraining {
               changed_when: false
         """;
 
+    /** Each command needs the previous result, so each one is a stage. */
+    private static final String STAGED_PLAYBOOK = """
+        - hosts: all
+          gather_facts: false
+          tasks:
+            - {command: echo ready, register: previous}
+            - {command: {argv: [echo, '{{ previous.stdout }}']}, register: previous}
+            - {command: 'echo {{ previous.stdout }}', register: previous}
+            - {shell: 'echo {{ previous.stdout | quote }}', when: previous.rc == 0}
+        """;
+
     private StartupTraining() {}
 
     public static void main(String[] arguments) throws IOException, UsageException {
@@ -79,8 +90,9 @@ public final class StartupTraining {
         try (var directory = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
             // The runs create the files, change them, and find them unchanged.
             for (var release : List.of("first", "second", "second")) {
-                applyToLocalShells(directory.path(), release);
+                applyToLocalShells(directory.path(), PLAYBOOK, release);
             }
+            applyToLocalShells(directory.path(), STAGED_PLAYBOOK, "second");
         }
     }
 
@@ -98,12 +110,13 @@ public final class StartupTraining {
         }
     }
 
-    private static void applyToLocalShells(Path directory, String release) throws IOException, UsageException {
+    private static void applyToLocalShells(Path directory, String playbook, String release)
+            throws IOException, UsageException {
         Files.writeString(directory.resolve("app.j2"), "host = {{ inventory_hostname }}\nrelease = {{ release }}\n");
         // The user's settings for Ansible could make the playbook fail.
         var settings = Files.writeString(directory.resolve("ansible.cfg"), "");
         var request = new RunbookLoadRequest(
-                Files.writeString(directory.resolve("site.yml"), PLAYBOOK),
+                Files.writeString(directory.resolve("site.yml"), playbook),
                 List.of(Files.writeString(directory.resolve("inventory.yml"), INVENTORY)),
                 RunbookTargetOptions.toInputArguments(List.of("directory=" + directory, "release=" + release)),
                 Optional.empty(),
