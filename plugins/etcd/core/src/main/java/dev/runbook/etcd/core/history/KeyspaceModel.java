@@ -73,7 +73,7 @@ final class KeyspaceModel {
         compactRevision = base.restoredKeyspaceSummary().compactRevision();
         base.readLeaseIds().forEach(id -> keysByLease.put(id, new TreeSet<>()));
         if (!keysByLease.isEmpty()) {
-            base.forEachKeyInFileOrder(
+            base.forEachLeasedKey(
                     key -> findLease(key.lease()).ifPresent(keys -> keys.add(WalRequest.toKey(key.name()))));
         }
     }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,9 @@ public final class ReplayWindow implements ChangeHistory {
         INCOMPLETE
     }
 
+    /** Limits the heap for {@link #notableChanges} to about 3 MB. */
+    private static final int MAX_REMEMBERED_CHANGES = 10_000;
+
     private final SnapshotContents snapshot;
     private final MemberLog source;
     private final WriteAheadLog.Span entries;
@@ -44,6 +48,9 @@ public final class ReplayWindow implements ChangeHistory {
 
     private final BitSet replayable = new BitSet();
     private End end;
+
+    /** One command visits these changes about ten times, and each visit would otherwise be a replay. */
+    private Optional<List<LoggedChange>> notableChanges = Optional.empty();
 
     ReplayWindow(
             SnapshotContents snapshot,
@@ -209,6 +216,24 @@ public final class ReplayWindow implements ChangeHistory {
     @Override
     public void forEachChange(Consumer<LoggedChange> visitor) throws InvalidSnapshotException {
         runModel(endIndex, visitor);
+    }
+
+    @Override
+    public void forEachNotableChange(Consumer<LoggedChange> visitor) throws InvalidSnapshotException {
+        if (notableChanges.isPresent()) {
+            notableChanges.get().forEach(visitor);
+            return;
+        }
+        var visited = new ArrayList<LoggedChange>();
+        ChangeHistory.super.forEachNotableChange(change -> {
+            if (visited.size() < MAX_REMEMBERED_CHANGES) {
+                visited.add(change);
+            }
+            visitor.accept(change);
+        });
+        if (visited.size() < MAX_REMEMBERED_CHANGES) {
+            notableChanges = Optional.of(visited);
+        }
     }
 
     /** Counts the requests after the given index that may have changed a user, a role or the use of authentication. */

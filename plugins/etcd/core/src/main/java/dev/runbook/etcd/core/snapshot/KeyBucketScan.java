@@ -34,6 +34,8 @@ final class KeyBucketScan {
 
     /** The positions in the {@code key} bucket of the entries whose values an API server has encrypted. */
     final BitSet encrypted = new BitSet();
+    /** The positions in the {@code key} bucket of the entries that have a lease. */
+    final BitSet leased = new BitSet();
     /**
      * The file offsets of the bbolt entries for the most recently created etcd keys, in no particular order. Unused
      * array elements are 0.
@@ -88,6 +90,9 @@ final class KeyBucketScan {
         if (key.value().byteSize() > ENCRYPTED.byteSize()
                 && key.value().asSlice(0, ENCRYPTED.byteSize()).mismatch(ENCRYPTED) < 0) {
             encrypted.set(ordinal);
+        }
+        if (key.lease() != 0) {
+            leased.set(ordinal);
         }
     }
 

@@ -99,6 +99,11 @@ public final class KeyspaceView {
         visit(_ -> true, filter, true, visitor);
     }
 
+    /** Visits the keys that have a lease, in file order, without reading any other key. */
+    public void forEachLeasedKey(KeyVisitor visitor) throws InvalidSnapshotException {
+        visit(slot -> scan.leased.get(index.getPositionInBucket(slot)), _ -> true, false, visitor);
+    }
+
     /** Visits, in byte order, the keys whose values an API server has encrypted. */
     public void forEachEncryptedKey(KeyVisitor visitor) throws InvalidSnapshotException {
         visit(slot -> scan.encrypted.get(index.getPositionInBucket(slot)), _ -> true, true, visitor);

@@ -2,7 +2,9 @@ package dev.runbook.etcd.objects.undelete;
 
 import dev.runbook.etcd.objects.undelete.PlannedObject.Action;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Completes a plan with what only the live cluster shows: endangered volumes, refused writes and invalid tokens. */
 final class PlanReview {
@@ -23,7 +25,10 @@ final class PlanReview {
         }
         // A dry run sends the objects, and another cluster may receive Secrets only after the confirmation.
         var checked = options.allowOtherCluster() ? objects : new DryRun(client, objects, options).checkWrites();
-        return checked.stream().map(each -> noteInvalidTokens(each, client)).toList();
+        var podsByNamespace = new HashMap<String, List<ApiObject>>();
+        return checked.stream()
+                .map(each -> noteInvalidTokens(each, client, podsByNamespace))
+                .toList();
     }
 
     private static List<PlannedObject> planOnlyProtection(List<PlannedObject> objects, PlannedObject namespace)
@@ -59,7 +64,8 @@ final class PlanReview {
     }
 
     /** A token names the UID of its ServiceAccount, and the kubelet replaces the token only shortly before it expires. */
-    private static PlannedObject noteInvalidTokens(PlannedObject planned, ApiClient client) {
+    private static PlannedObject noteInvalidTokens(
+            PlannedObject planned, ApiClient client, Map<String, List<ApiObject>> podsByNamespace) {
         var account = planned.object();
         boolean hasNewUid = planned.action() == Action.CREATE
                 || planned.live()
@@ -71,7 +77,14 @@ final class PlanReview {
         var recreated = planned.live().map(live -> live.getText("/metadata/creationTimestamp"));
         var names = new ArrayList<String>();
         try {
-            for (var pod : client.list("v1", "Pod", account.namespace())) {
+            var pods = podsByNamespace.get(account.namespace());
+            if (pods == null) {
+                // The plan is sorted by namespace, so the heap needs to hold only one list.
+                podsByNamespace.clear();
+                pods = client.list("v1", "Pod", account.namespace());
+                podsByNamespace.put(account.namespace(), pods);
+            }
+            for (var pod : pods) {
                 if (pod.getText("/spec/serviceAccountName").equals(account.name())
                         && !pod.getText("/spec/nodeName").isEmpty()
                         && !pod.getText("/status/phase").matches("Succeeded|Failed")
