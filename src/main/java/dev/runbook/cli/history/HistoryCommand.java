@@ -202,6 +202,9 @@ public final class HistoryCommand implements Callable<Integer> {
     private void print(Terminal terminal, HistorySession sources, HistoryRows rows) throws InvalidSnapshotException {
         var history = sources.history();
         history.keepRows(rows.listed());
+        if (rows.marked().isPresent()) {
+            history.warnIfNearStartOfLog(rows.marked().get().first().revision());
+        }
         sources.reportKeptValues();
         history.warnings().forEach(warning -> terminal.printNote("warning: " + warning));
         if (rows.skippedRevision() > 0) {

@@ -165,6 +165,13 @@ public final class HistorySession {
         } else if (logs.hasCopies() && history.backup().isEmpty()) {
             terminal.printNote("To see the changes before the last restore, pass --from with a backup from that time.");
         }
+        if (start.isEmpty() && history.backup().isEmpty()) {
+            history.findLastKeptRevisionBeforeLog()
+                    .filter(revision -> revision <= history.changes().firstRevision())
+                    .ifPresent(revision -> terminal.printNote(
+                            "An earlier command kept changes that are now older than the log. Use --revision "
+                                    + revision + " to see them."));
+        }
         if (!archive.isInstalled() && archive.failures().isEmpty()) {
             terminal.printNote(
                     "This cluster has no continuous backup, so etcd can discard an old value 5 minutes after a change. To keep future changes recoverable for 7 days, run "

@@ -168,6 +168,7 @@ public final class UndoChangeCommand implements Callable<Integer> {
                     history.selectAround(first, last).or(isInRange).and(ChangeSummarizer.matchObject(only)), backups);
         }
         history.keep(isInRange);
+        history.warnIfNearStartOfLog(first);
         sources.reportKeptValues();
         Stream.concat(history.warnings().stream(), history.changes().describeOutdatedValues(first, last).stream())
                 .forEach(warning -> terminal.printNote("warning: " + HistoryPrinter.escape(warning)));

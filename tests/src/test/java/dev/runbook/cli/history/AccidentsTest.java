@@ -111,6 +111,10 @@ class AccidentsTest {
                         .expect(ExitCode.STUCK)
                         .stdout())
                 .contains("! configmaps/lost/web");
+        assertThat(cluster.runbook("undelete", "lost", "--dry-run", "--from=" + directory.resolve("old.db"))
+                        .expect(ExitCode.DONE)
+                        .stdout())
+                .contains("+ ConfigMap lost/web", "+ Deployment.apps lost/web");
         cluster.followUndo(history, "--from=" + directory.resolve("old.db")).expect(ExitCode.DONE);
         assertThat(lost.readState()).isEqualTo(before);
     }

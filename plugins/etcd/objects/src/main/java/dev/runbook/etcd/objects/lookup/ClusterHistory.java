@@ -98,7 +98,7 @@ public final class ClusterHistory {
     }
 
     private CompletedHistory complete(ChangeHistory history) throws IOException, InvalidSnapshotException {
-        var completed = new CompletedHistory(history);
+        var completed = new CompletedHistory(history, kept.files());
         for (var file : kept.files()) {
             completed.addValuesFrom(file, "the values that an earlier command kept");
         }
@@ -238,6 +238,39 @@ public final class ClusterHistory {
         if (older.isPresent() && startsBefore(older.get(), first)) {
             prependKept(older.get());
         }
+    }
+
+    /** Adds a warning if a change is so close to the start of the log that its accident may have begun before the log. */
+    public void warnIfNearStartOfLog(long revision) throws InvalidSnapshotException {
+        long start = live.firstRevision();
+        if (backup.isPresent()
+                || changes.firstRevision() != start
+                || start
+                        <= live.keyspace().map(KeyspaceView::findBumpedRevision).orElse(1L)
+                || live.firstTime().isEmpty()) {
+            return;
+        }
+        long safeIndex = live.clock().findIndexAfter(live.firstTime().get().plus(LEAD_TIME));
+        var early = new LongSummaryStatistics();
+        changes.forEachNotableChange(change -> {
+            if (change.index() < safeIndex) {
+                early.accept(change.revision());
+            }
+        });
+        if (revision <= early.getMax()) {
+            boolean hasOlderChanges = findLastKeptRevisionBeforeLog().isPresent()
+                    || listCurrentSnapshots().stream().anyMatch(snapshot -> snapshot.revision() < start);
+            warnings.add("the log starts less than " + LEAD_TIME.toMinutes()
+                    + " minutes before revision " + revision + ", so an earlier part of the accident may be missing. "
+                    + (hasOlderChanges
+                            ? "To see the earlier changes, list the history with --revision " + start
+                            : "Only a backup can show what was deleted earlier"));
+        }
+    }
+
+    /** Returns the revision of the newest change that the controller has kept and the log no longer has. */
+    public Optional<Long> findLastKeptRevisionBeforeLog() {
+        return kept.readUntil(live.firstRevision()).map(ChangeHistory::lastRevision);
     }
 
     /** Returns whether a history starts before the change with a revision, or before a time. */

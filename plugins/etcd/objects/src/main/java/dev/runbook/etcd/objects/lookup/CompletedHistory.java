@@ -62,9 +62,18 @@ public final class CompletedHistory implements ChangeHistory {
     /** The log does not name the keys of a deleted range. These are the deletions from other sources, by Raft index and key. */
     private final Map<Long, Map<String, LoggedChange>> deletedRanges = new HashMap<>();
 
+    private final KeptRevisions revisions;
+
     public CompletedHistory(ChangeHistory history) throws InvalidSnapshotException {
+        this(history, List.of());
+    }
+
+    /** Creates a history whose estimated revisions agree with those in the {@code kept} files. */
+    CompletedHistory(ChangeHistory history, List<ChangeFile> kept) throws InvalidSnapshotException {
         this.history = history;
-        history.forEachNotableChange(change -> {
+        revisions = new KeptRevisions(kept);
+        history.forEachNotableChange(logged -> {
+            var change = revisions.correct(logged);
             if (change.kind() == LoggedChange.Kind.RANGE_DELETION) {
                 deletedRanges.put(change.index(), new TreeMap<>());
             }
@@ -217,7 +226,8 @@ public final class CompletedHistory implements ChangeHistory {
 
     private Consumer<LoggedChange> complete(Consumer<LoggedChange> visitor) {
         var visitedRanges = new HashSet<Long>();
-        return change -> {
+        return logged -> {
+            var change = revisions.correct(logged);
             var range = findDeletedRange(change);
             if (range.isEmpty()) {
                 var old = change.previousValue().isPresent() ? null : found.get(ChangeId.of(change));

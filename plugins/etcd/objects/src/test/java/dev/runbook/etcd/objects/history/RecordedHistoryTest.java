@@ -10,6 +10,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.etcd.cluster.archive.ClusterArchive;
+import dev.runbook.etcd.cluster.wal.HistoryCache;
+import dev.runbook.etcd.cluster.wal.LiveHistory;
 import dev.runbook.etcd.core.client.LocalEtcd;
 import dev.runbook.etcd.core.history.InferredHistory;
 import dev.runbook.etcd.core.history.LoggedChange;
@@ -17,11 +21,13 @@ import dev.runbook.etcd.core.history.MemberLog;
 import dev.runbook.etcd.core.history.RecoveryTarget;
 import dev.runbook.etcd.core.history.ReplayWindow;
 import dev.runbook.etcd.core.history.ReplayWindowFinder;
+import dev.runbook.etcd.core.identity.ClusterId;
 import dev.runbook.etcd.core.identity.MemberId;
 import dev.runbook.etcd.core.snapshot.SnapshotFile;
 import dev.runbook.etcd.core.wal.ReplayLogWriter;
 import dev.runbook.etcd.core.wal.WalRequest;
 import dev.runbook.etcd.core.wal.WriteAheadLog;
+import dev.runbook.etcd.objects.lookup.ClusterHistory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -187,6 +193,78 @@ class RecordedHistoryTest {
         deleteConfigMapAt(130, "second");
 
         assertThat(listDeletions()).hasSize(2);
+    }
+
+    @Test
+    void keepsPrintedRangeValidWhenCompactionLeavesOnlyEstimates() throws Exception {
+        writeConfigMap("intended", "'uid': 'a'");
+        writeConfigMap("accident", "'uid': 'b'");
+        call(etcd, "lease/grant", Map.of("ID", 7, "TTL", 3600));
+        long logStart = readLog().lastSpan().lastIndex() + 1;
+        deleteConfigMapAt(100, "intended");
+        renewLease(1000);
+        var key = "/registry/configmaps/shop/accident";
+        long printed = send(key, revisions.getOrDefault(key, 0L), "");
+        // The log does not show whether this lease had keys, and thus whether its end made a revision.
+        call(etcd, "lease/revoke", Map.of("ID", 7));
+        long last = renewLease(1002);
+        try (var before = SnapshotFile.open(saveSnapshot(etcd, directory.resolve("before.db")))) {
+            secureHistory(before, logStart, "prompt");
+        }
+        call(etcd, "kv/compaction", Map.of("revision", last, "physical", true));
+
+        try (var after = SnapshotFile.open(saveSnapshot(etcd, directory.resolve("after.db")))) {
+            var range = List.of(new RevisionRange(printed, printed));
+            var late = secureHistory(after, logStart, "late");
+            var prompt = secureHistory(after, logStart, "prompt");
+
+            assertThat(new ChangeSelection(late.changes(), Optional.empty(), range, "").changes())
+                    .isEmpty();
+            assertThat(new ChangeSelection(prompt.changes(), Optional.empty(), range, "").changes())
+                    .filteredOn(each -> each.change().previousValue().isPresent())
+                    .map(each -> each.change().key())
+                    .containsExactly(key);
+        }
+    }
+
+    @Test
+    void warnsThatAccidentMayHaveBegunBeforeTheLog() throws Exception {
+        for (var name : List.of("purged", "early", "late")) {
+            writeConfigMap(name, "'finalizers': []");
+        }
+        deleteConfigMapAt(100, "purged");
+        long logStart = readLog().lastSpan().lastIndex() + 1;
+        deleteConfigMapAt(130, "early");
+        long early = renewLease(132) - 1;
+        deleteConfigMapAt(1000, "late");
+        long late = renewLease(1002) - 1;
+        call(etcd, "kv/compaction", Map.of("revision", late + 1, "physical", true));
+
+        try (var current = SnapshotFile.open(saveSnapshot(etcd, directory.resolve("now.db")))) {
+            var whole = secureHistory(current, 2, "kept");
+            whole.warnIfNearStartOfLog(early);
+            whole.keep(_ -> true);
+            assertThat(whole.warnings()).isEmpty();
+            var cut = secureHistory(current, logStart, "kept");
+            cut.warnIfNearStartOfLog(late);
+            assertThat(cut.warnings()).isEmpty();
+            cut.warnIfNearStartOfLog(early);
+            assertThat(cut.warnings()).singleElement().asString().endsWith("--revision " + (early - 2));
+
+            var suggested = new RecoveryTarget.Revision(early - 2);
+            cut.reachBack(suggested, suggested);
+            assertThat(cut.changes().firstRevision()).isLessThan(early - 2);
+        }
+    }
+
+    private ClusterHistory secureHistory(SnapshotFile database, long logStart, String controller) throws Exception {
+        var live = new InferredHistory(purgeBefore(logStart, readLog().lastSpan()), Optional.of(database.read()));
+        return new ClusterHistory(
+                new LiveHistory(live, new ClusterId(1)),
+                new ClusterArchive(new NodeSet(new TreeMap<>()), Map.of()),
+                new HistoryCache(directory.resolve("cache")),
+                directory.resolve(controller),
+                _ -> {});
     }
 
     private void writeConfigMap(String name, String metadata) throws Exception {
