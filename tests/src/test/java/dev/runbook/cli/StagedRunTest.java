@@ -211,7 +211,7 @@ class StagedRunTest {
     void resumesRunbookWithItsInputsAndFacts() throws IOException {
         write("site.yml", """
     hosts: all
-    inputs: {word: {type: string}, password: {type: secret}}
+    inputs: {word: {type: string}, password: {type: secret}, snapshot: {type: path}}
     steps:
       - {command: {argv: [echo, first], read_only: true}, register: first}
       - {command: {argv: [echo, "{{ first.stdout }}"], read_only: true}, register: second}
@@ -220,8 +220,12 @@ class StagedRunTest {
           content: "{{ second.stdout }} {{ inputs.word }} {{ inputs.password }} {{ ansible_facts.system }}"
           mode: "0600"
     """);
-        write("extra.yml", "{word: plain, password: zq-42}");
+        var snapshot = Files.createFile(directory.resolve("retained.db"));
+        write("extra.yml", "{word: plain, password: zq-42, snapshot: " + snapshot + "}");
         var run = killInSecondStage();
+        assertThat(new RunStore(directory.resolve("state"))
+                        .findRunsThatNeed(List.of(snapshot, directory.resolve("site.yml"))))
+                .isEqualTo(Map.of(snapshot, run));
         assertThat(findFilesWithSecret()).isEmpty();
         var decrypted = Files.createDirectories(directory.resolve("state/fetched/run-" + run));
         Files.writeString(decrypted.resolve("snapshot.db"), "a later stage may upload this");

@@ -217,7 +217,8 @@ class CommandResultsTest extends LocalShellsTestBase {
                 delay: 0
             """);
 
-        assertThat(getFailure(result).summary()).isEqualTo("test exited with status 1");
+        assertThat(getFailure(result).summary())
+                .isEqualTo("task \"command\" on a: the task still fails after 2 attempts: test exited with status 1");
         assertThat(engine.store().journalPath(result.run()))
                 .content()
                 .contains("(attempt 2)")

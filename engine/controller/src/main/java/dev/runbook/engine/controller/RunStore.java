@@ -14,8 +14,10 @@ import dev.runbook.engine.transport.NodeLockRequest;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -210,13 +212,12 @@ public record RunStore(Path directory) {
                 continue;
             }
             // A run with a corrupt journal can still be resumed from its hosts, and then needs the same files.
-            var state = JournalFile.replayEvents(readEventsBeforeCorruption(run));
+            var events = readEventsBeforeCorruption(run);
+            var state = JournalFile.replayEvents(events);
             if (state.phase() != RunState.RunPhase.ENDED) {
-                for (var send : LocalPathRewriter.findPendingTransfers(state)) {
+                for (var source : listPossibleUploads(events, state)) {
                     for (var file : files) {
-                        if (Files.exists(file)
-                                && Files.exists(send.source())
-                                && Files.isSameFile(file, send.source())) {
+                        if (Files.exists(file) && Files.exists(source) && Files.isSameFile(file, source)) {
                             needed.put(file, run);
                         }
                     }
@@ -224,6 +225,24 @@ public record RunStore(Path directory) {
             }
         }
         return needed;
+    }
+
+    /** Returns the pending uploads. A stage that is not planned yet may also upload any file that an input names. */
+    private static List<Path> listPossibleUploads(List<RunEvent> events, RunState state) {
+        var sources = new ArrayList<Path>();
+        LocalPathRewriter.findPendingTransfers(state).forEach(send -> sources.add(send.source()));
+        if (state.plan().isPresent()
+                && !state.plan().get().hasLastStage()
+                && events.getFirst() instanceof RunEvent.RunBegan began) {
+            for (var value : began.call().inputs().values()) {
+                try {
+                    sources.add(Path.of(value));
+                } catch (InvalidPathException _) {
+                    // This input is not a path.
+                }
+            }
+        }
+        return sources;
     }
 
     /** Deletes a run's directory. The journal is deleted after the artifacts, so an interrupted deletion is repeated. */

@@ -1,6 +1,7 @@
 package dev.runbook.engine.controller;
 
 import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.formats.text.Secrets;
@@ -405,7 +406,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
         var verdicts = evaluation.takeVerdicts();
         Optional<StopCause> cause = Optional.empty();
         if (ended.failure().isEmpty()) {
-            cause = findFailedAction(verdicts, state, ended)
+            cause = findFailedAction(verdicts, problems, state, ended)
                     .or(() -> toCause(problems)
                             .map(found -> new StopCause.TaskFailed(
                                     found.location(),
@@ -419,8 +420,8 @@ public final class StageDriver implements StageSource, AutoCloseable {
     }
 
     /** Returns the failed action behind a verdict, which has more details than the problem of the interpreter. */
-    private static Optional<StopCause> findFailedAction(
-            List<StepVerdict> verdicts, RunState state, StageResults ended) {
+    private Optional<StopCause> findFailedAction(
+            List<StepVerdict> verdicts, List<Problem> problems, RunState state, StageResults ended) {
         for (var verdict : verdicts) {
             var step = state.plan().orElseThrow().steps().get(verdict.step());
             var actionResults = ended.resultsOf(verdict.step(), verdict.host());
@@ -432,11 +433,26 @@ public final class StageDriver implements StageSource, AutoCloseable {
                             step.name(),
                             verdict.host(),
                             step.actionsOn(verdict.host()).get(index).describe(),
-                            failure.get()));
+                            addExhaustedRetries(failure.get(), problems)));
                 }
             }
         }
         return Optional.empty();
+    }
+
+    /** Only the interpreter knows that a failed command was the last attempt, and which condition it has not met. */
+    private OperationFailure addExhaustedRetries(OperationFailure failure, List<Problem> problems) {
+        for (var problem : problems) {
+            if (failure.exitCode().isPresent() && problem.summary().endsWith(" attempts: " + failure.summary())) {
+                return new OperationFailure(
+                        secrets().mask(problem.summary()),
+                        failure.command(),
+                        failure.exitCode(),
+                        failure.stderr(),
+                        failure.mismatches());
+            }
+        }
+        return failure;
     }
 
     /** Returns the first error without its source line, which can hold a secret. */

@@ -283,7 +283,7 @@ final class ItemRun {
                 }
             } catch (MissingValueException e) {
                 addDoubt(e.subject());
-                SupportCheck.checkCondition(written);
+                SupportCheck.checkCondition(scope, written);
             } catch (JinjaException e) {
                 // The message may quote a value.
                 hasPrivateInput |= expansion.privateReads > privateReads;
@@ -735,7 +735,11 @@ final class ItemRun {
                 writeNote("known during the run: needs " + subject, onlyReads ? StepWriter.Effects.NONE : effects);
         step = Optional.of(written);
         result = () -> {
-            throw written.createMissingResultError();
+            var missing = written.createMissingResultError();
+            if (missing.isPending() || guess.isEmpty()) {
+                throw missing;
+            }
+            return TaskResults.createUnknown(guess.get(), missing.subject());
         };
     }
 

@@ -7,6 +7,7 @@ import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
 import dev.runbook.engine.jinja.JinjaType;
+import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.TemplateChecker;
 import dev.runbook.engine.jinja.Values;
 import java.util.ArrayList;
@@ -35,10 +36,10 @@ final class SupportCheck {
         values.stream()
                 .flatMap(YamlValue::streamScalars)
                 .filter(Scalar::isTemplate)
-                .forEach(text -> checkTemplate(JinjaTemplate.parseVariable(text), /* checksBranches= */ true));
+                .forEach(text -> checkUnevaluated(scope, JinjaTemplate.parseVariable(text)));
         checkResultKeywords(scope);
         if (task.getModule().equals("assert") && task.getCall().value() instanceof Mapping arguments) {
-            Task.find(arguments, "that").ifPresent(SupportCheck::checkCondition);
+            Task.find(arguments, "that").ifPresent(condition -> checkCondition(scope, condition));
         }
         try {
             // These calls tell the forecast which hosts and which privileges the run needs.
@@ -65,7 +66,7 @@ final class SupportCheck {
     static void checkResultKeywords(TaskScope scope) {
         for (var keyword : List.of("changed_when", "failed_when", "until")) {
             scope.task.find(keyword).ifPresent(condition -> {
-                checkCondition(condition);
+                checkCondition(scope, condition);
                 condition.streamScalars().filter(text -> !text.isNull()).forEach(text -> checkVariables(scope, text));
             });
         }
@@ -105,11 +106,47 @@ final class SupportCheck {
         }
     }
 
-    static void checkCondition(YamlValue condition) {
+    static void checkCondition(TaskScope scope, YamlValue condition) {
         condition
                 .streamScalars()
                 .filter(text -> !text.isNull())
-                .forEach(text -> checkTemplate(JinjaTemplate.parseCondition(text), /* checksBranches= */ true));
+                .forEach(text -> checkUnevaluated(scope, JinjaTemplate.parseCondition(text)));
+    }
+
+    /** Checks all of a template, because its evaluation has stopped at the first unknown value. */
+    private static void checkUnevaluated(TaskScope scope, JinjaTemplate template) {
+        checkTemplate(template, /* checksBranches= */ true);
+        var _ = template.check(
+                use -> {
+                    checkResultField(scope, use);
+                    return new TemplateChecker.Binding(1, JinjaType.ANY);
+                },
+                _ -> {},
+                /* checksBranches= */ true);
+    }
+
+    /** Refuses a field of an earlier result that Ansible has, but that no run would supply. */
+    private static void checkResultField(TaskScope scope, TemplateChecker.VariableUse use) {
+        var name = use.path().getFirst();
+        // The scope may still have the result of another module under the name that this task registers.
+        boolean isOwnResult = scope.task
+                .find("register")
+                .filter(own -> name.equals(own.toJavaValue()))
+                .isPresent();
+        if (use.path().size() < 2 || isOwnResult || !scope.isRegisteredResult(name)) {
+            return;
+        }
+        try {
+            if (scope.lookUp(name) instanceof Map<?, ?> result) {
+                var _ = LazyMap.lookUp(result, use.path().get(1));
+            }
+        } catch (MissingValueException _) {
+            // Only the run knows the value.
+        } catch (JinjaException e) {
+            if (Refusals.isUnsupported(e)) {
+                throw e.at(use.position());
+            }
+        }
     }
 
     /** Refuses unknown filters, tests and functions. */

@@ -399,6 +399,11 @@ final class TaskScope implements PrivateValues {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    boolean isRegisteredResult(String name) {
+        return findWritten(upper, name).orElse(null) instanceof Variable variable
+                && variable.change().isPresent();
+    }
+
     /** Returns whether a variable comes from the inventory or from YAML, as opposed to a result, a fact or the interpreter. */
     boolean isDefinedInFile(String name) {
         return findWritten(upper, name)

@@ -94,6 +94,9 @@ class PlaybookExpansionTest {
             json_query   ; {command: echo, when: ran.stdout | json_query(1)}
             json_query   ; {command: echo, register: r, until: r.stdout | json_query(1)}
             delta        ; {debug: {var: ran.delta}}
+            delta        ; {debug: {msg: '{{ ran.stdout }} in {{ ran.delta }}'}}
+            start        ; {command: echo, when: ran.rc == 0 and ran.start is defined}
+            backup_file  ; {block: [{copy: {content: '{{ ran.stdout }}', dest: /x}, register: r}, command: 'ls {{ r.dest }} {{ r.backup_file }}']}
             runbook_undo ; {command: 'echo {{ hidden.stdout }}', vars: {runbook_undo: echo}}
             """)
     void refusesUnsupportedTaskThatDependsOnResult(String cause, String task) throws Exception {
