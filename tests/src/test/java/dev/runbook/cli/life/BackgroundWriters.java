@@ -14,7 +14,7 @@ final class BackgroundWriters implements AutoCloseable {
     private static final String LOG = "/run/writer.log";
     private static final String WRITE_SCRIPT = """
         while :; do
-            curl -sS -m 10 --rate 15/s -w '%{stderr}%{http_code} %{time_pretransfer} %{time_starttransfer}\\n' \\
+            curl -sS -m 10 --rate 15/s -w '%{stderr}%{http_code} %{time_pretransfer} %{time_total}\\n' \\
                 --cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/pki/healthcheck-client.crt \\
                 --key /etc/etcd/pki/healthcheck-client.key -d '{"key":"L3dyaXRlcg==","value":"MQ=="}' \\
                 'https://127.0.0.1:2379/v3/kv/put#[1-300]' 2>&1 >/dev/null |
