@@ -1,13 +1,13 @@
 package dev.runbook.embedded;
 
-import org.junit.jupiter.api.Test;
-import dev.runbook.engine.runtime.execute.RunOutcome;
-import java.nio.file.Files;
-import dev.runbook.api.model.Problem;
-import dev.runbook.engine.controller.testing.LocalShellsTestBase;
-import dev.runbook.cli.testing.ControlPlanes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.api.model.Problem;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.runtime.execute.RunOutcome;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Runs Ansible's modules and keywords in runbooks, and typed steps in playbooks. */
@@ -76,7 +76,8 @@ class RunbookTasksTest extends LocalShellsTestBase {
 
     @Test
     void keepsHiddenResultOutOfJournalAndArguments() throws Exception {
-        var read = "steps:\n- {hosts: a, command: {argv: [expr, 1234567, +, 7000000], read_only: true}, register: sum, no_log: true}\n";
+        var read =
+                "steps:\n- {hosts: a, command: {argv: [expr, 1234567, +, 7000000], read_only: true}, register: sum, no_log: true}\n";
 
         var result = apply(read + """
             - {hosts: a, copy: {dest: DIR/out, content: 'key {{ sum.stdout }}'}}
@@ -87,6 +88,9 @@ class RunbookTasksTest extends LocalShellsTestBase {
         assertThat(engine.store().journalPath(result.run())).content().doesNotContain("8234567");
 
         plan(read + "- {hosts: a, command: {argv: [echo, '{{ sum.stdout }}'], read_only: true}}");
-        assertThat(problems).filteredOn(Problem::isError).extracting(Problem::code).containsExactly("secret-use");
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .extracting(Problem::code)
+                .containsExactly("secret-use");
     }
 }

@@ -33,22 +33,25 @@ record ParameterEvaluator(
     Optional<Object> bind(ParameterValue slot) {
         int before = countPrivateReads();
         Optional<Object> value;
-try {
-value = evaluate(slot);
-} finally {
-// A forecast has no value and ends the evaluation with an exception, but it must refuse the step too.
-if (countPrivateReads() > before && slot instanceof ParameterValue.ExpressionParameter(var template, var shape) && !canHidePrivateValue(shape)) {
-problems.accept(ExpressionErrors.createSecretMisuseProblem(template.position()));
-}
-}
+        try {
+            value = evaluate(slot);
+        } finally {
+            // A forecast has no value and ends the evaluation with an exception, but it must refuse the step too.
+            if (countPrivateReads() > before
+                    && slot instanceof ParameterValue.ExpressionParameter(var template, var shape)
+                    && !canHidePrivateValue(shape)) {
+                problems.accept(ExpressionErrors.createSecretMisuseProblem(template.position()));
+            }
+        }
         if (value.isEmpty() || countPrivateReads() == before) {
             return value;
         }
         return switch (slot) {
-case ParameterValue.ExpressionParameter expression -> value.filter(_ -> canHidePrivateValue(expression.shape())).map(this::protect);
-case ParameterValue.TemplateFileParameter _ -> value.map(this::protect);
-case ParameterValue _ -> value;
-};
+            case ParameterValue.ExpressionParameter expression ->
+                value.filter(_ -> canHidePrivateValue(expression.shape())).map(this::protect);
+            case ParameterValue.TemplateFileParameter _ -> value.map(this::protect);
+            case ParameterValue _ -> value;
+        };
     }
 
     private int countPrivateReads() {
@@ -56,23 +59,26 @@ case ParameterValue _ -> value;
     }
 
     private static boolean canHidePrivateValue(ParameterSchema shape) {
-return switch (shape) {
-case ParameterSchema.OptionalSchema(var inner) -> canHidePrivateValue(inner);
-case ParameterSchema.SecretTextSchema _, ParameterSchema.MessageSchema _, ParameterSchema.ConditionSchema _, ParameterSchema.BooleanSchema _ -> true;
-case ParameterSchema _ -> false;
-};
-}
+        return switch (shape) {
+            case ParameterSchema.OptionalSchema(var inner) -> canHidePrivateValue(inner);
+            case ParameterSchema.SecretTextSchema _,
+                    ParameterSchema.MessageSchema _,
+                    ParameterSchema.ConditionSchema _,
+                    ParameterSchema.BooleanSchema _ -> true;
+            case ParameterSchema _ -> false;
+        };
+    }
 
-private Object protect(Object value) {
-var secrets = privateValues.orElseThrow();
-return switch (value) {
-case SecretText text -> secrets.protect(text);
-case RenderedTemplate(var name, var text) -> new RenderedTemplate(name, secrets.protect(text));
-case MessageText _ -> new MessageText(PrivateValues.HIDDEN_MESSAGE);
-case Optional<?> optional -> optional.map(this::protect);
-default -> value;
-};
-}
+    private Object protect(Object value) {
+        var secrets = privateValues.orElseThrow();
+        return switch (value) {
+            case SecretText text -> secrets.protect(text);
+            case RenderedTemplate(var name, var text) -> new RenderedTemplate(name, secrets.protect(text));
+            case MessageText _ -> new MessageText(PrivateValues.HIDDEN_MESSAGE);
+            case Optional<?> optional -> optional.map(this::protect);
+            default -> value;
+        };
+    }
 
     private Optional<Object> evaluate(ParameterValue slot) {
         return switch (slot) {

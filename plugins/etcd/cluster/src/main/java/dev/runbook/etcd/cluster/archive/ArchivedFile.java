@@ -1,6 +1,7 @@
 package dev.runbook.etcd.cluster.archive;
 
 import java.time.Instant;
+
 /** A file in the archive of one host. Times are those of that host. */
 public sealed interface ArchivedFile {
     String host();

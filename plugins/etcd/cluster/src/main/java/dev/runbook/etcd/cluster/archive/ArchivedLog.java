@@ -2,8 +2,13 @@ package dev.runbook.etcd.cluster.archive;
 
 import java.util.ArrayList;
 import java.util.List;
+
 /** What one host has archived from one WAL directory. The lists are sorted, oldest first, and there is at least one mark. */
-record ArchivedLog(String host, String directory, List<ArchiveMark> marks, List<ArchivedFile.Snapshot> snapshots,
+record ArchivedLog(
+        String host,
+        String directory,
+        List<ArchiveMark> marks,
+        List<ArchivedFile.Snapshot> snapshots,
         List<ArchivedFile.Segment> segments) {
 
     /** Returns the consecutive segments that should hold the entries from one index to another, as far as they exist. */
@@ -36,7 +41,9 @@ record ArchivedLog(String host, String directory, List<ArchiveMark> marks, List<
         for (int next = 1; next < marks.size(); next++) {
             var before = marks.get(next - 1);
             var after = marks.get(next);
-            if (before.index() <= reach && reach < after.index() && before.database().equals(after.database())) {
+            if (before.index() <= reach
+                    && reach < after.index()
+                    && before.database().equals(after.database())) {
                 var needed = selectSegments(reach, after.index());
                 if (!needed.isEmpty()
                         && needed.getLast().sequence() >= after.sequence()

@@ -1,23 +1,24 @@
 package dev.runbook.etcd.cluster.archive;
 
-import dev.runbook.engine.crypto.AgeDecryptionKeys;
-import java.util.ArrayList;
-import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
-import dev.runbook.etcd.cluster.facts.ClusterFacts;
-import dev.runbook.engine.crypto.DecodingStreams;
-import java.util.HashMap;
-import dev.runbook.api.model.HostQueryResult;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import java.util.Map;
-import dev.runbook.engine.transport.Node;
-import dev.runbook.engine.transport.shell.NodeFileReader;
-import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.engine.crypto.AgeDecryptionKeys;
+import dev.runbook.engine.crypto.DecodingStreams;
+import dev.runbook.engine.runtime.facts.CachingHostQueryClient;
+import dev.runbook.engine.transport.Node;
+import dev.runbook.engine.transport.NodeSet;
+import dev.runbook.engine.transport.shell.NodeFileReader;
 import dev.runbook.engine.transport.shell.RemoteShellNode;
 import dev.runbook.engine.transport.shell.wire.ShellDisconnectedException;
+import dev.runbook.etcd.cluster.facts.ClusterFacts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+
 /** The archives on the hosts of a cluster. Changes nothing, and downloads a file only when that file is opened. */
 public final class ClusterArchive {
     /** The directory of the archive on each host. It may be a mount point or a symbolic link. */
@@ -32,7 +33,8 @@ public final class ClusterArchive {
     public ClusterArchive(NodeSet fleet, Map<String, String> directories) {
         this.fleet = fleet;
         var logs = new ArrayList<ArchivedLog>();
-        var results = NodeSet.runInParallel(new TreeMap<>(directories).entrySet(),
+        var results = NodeSet.runInParallel(
+                new TreeMap<>(directories).entrySet(),
                 location -> query(fleet.node(location.getKey()), location.getValue()));
         results.forEach((location, result) -> {
             if (result instanceof HostQueryResult.QueryFailure(var reason)) {

@@ -1,16 +1,17 @@
 package dev.runbook.etcd.cluster.archive;
 
-import java.util.ArrayList;
 import java.math.BigInteger;
-import java.util.Comparator;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /** The listing of the archive on one host. runbooks/files/etcd-archive.sh describes the layout. */
 record HostArchive(ArchiverStatus status, List<ArchivedLog> logs) {
     private static final String LOG = "(?<log>log-\\d+-\\w+)";
@@ -20,10 +21,11 @@ record HostArchive(ArchiverStatus status, List<ArchivedLog> logs) {
     private static final Pattern MARK = compile("mark " + LOG + " " + TIME
             + " (?<index>\\d{1,18}) (?<revision>\\d{1,18}) (?<sequence>0\\p{XDigit}{15})\\S* (?<database>\\S+)"
             + " (?<cluster>\\d{1,20}) (?<member>\\d{1,20})");
-    private static final Pattern SNAPSHOT = compile("file (?<path>" + LOG + "/snapshot-(?<index>\\p{XDigit}{16})-" + TIME
-            + "-(?<revision>\\d{1,18})\\.db\\.(zst|gz)) \\d+ \\d+");
+    private static final Pattern SNAPSHOT = compile("file (?<path>" + LOG + "/snapshot-(?<index>\\p{XDigit}{16})-"
+            + TIME + "-(?<revision>\\d{1,18})\\.db\\.(zst|gz)) \\d+ \\d+");
     private static final Pattern SEGMENT = compile("file (?<path>" + LOG
-            + "/(?<name>0\\p{XDigit}{15}-0\\p{XDigit}{15}\\.wal)((?<finished>\\.zst|\\.gz)|\\.open\\.zst|\\.open\\.gz)?) \\d+ " + TIME);
+            + "/(?<name>0\\p{XDigit}{15}-0\\p{XDigit}{15}\\.wal)((?<finished>\\.zst|\\.gz)|\\.open\\.zst|\\.open\\.gz)?) \\d+ "
+            + TIME);
 
     /** An interrupted run can leave two files for a segment. The finished one is best, followed by the newest. */
     private static final Comparator<ArchivedFile.Segment> BY_COMPLETENESS =
@@ -37,27 +39,37 @@ record HostArchive(ArchiverStatus status, List<ArchivedLog> logs) {
     static HostArchive parse(String host, String directory, String listing) {
         var marks = new TreeMap<String, List<ArchiveMark>>();
         for (var line = MARK.matcher(listing); line.find(); ) {
-            marks.computeIfAbsent(line.group("log"), _ -> new ArrayList<>()).add(new ArchiveMark(
-                    readTime(line),
-                    new BigInteger(line.group("cluster")).longValue(),
-                    new BigInteger(line.group("member")).longValue(),
-                    Long.parseLong(line.group("index")),
-                    Long.parseLong(line.group("revision")),
-                    Long.parseLong(line.group("sequence"), 16),
-                    line.group("database")));
+            marks.computeIfAbsent(line.group("log"), _ -> new ArrayList<>())
+                    .add(new ArchiveMark(
+                            readTime(line),
+                            new BigInteger(line.group("cluster")).longValue(),
+                            new BigInteger(line.group("member")).longValue(),
+                            Long.parseLong(line.group("index")),
+                            Long.parseLong(line.group("revision")),
+                            Long.parseLong(line.group("sequence"), 16),
+                            line.group("database")));
         }
         var logs = new ArrayList<ArchivedLog>();
-        marks.forEach((log, ownMarks) -> logs.add(new ArchivedLog(host, directory + "/" + log, ownMarks,
-                parseSnapshots(host, directory, log, listing), parseSegments(host, directory, log, listing))));
+        marks.forEach((log, ownMarks) -> logs.add(new ArchivedLog(
+                host,
+                directory + "/" + log,
+                ownMarks,
+                parseSnapshots(host, directory, log, listing),
+                parseSegments(host, directory, log, listing))));
         return new HostArchive(parseStatus(host, listing), logs);
     }
 
-    private static List<ArchivedFile.Snapshot> parseSnapshots(String host, String directory, String log, String listing) {
+    private static List<ArchivedFile.Snapshot> parseSnapshots(
+            String host, String directory, String log, String listing) {
         var snapshots = new ArrayList<ArchivedFile.Snapshot>();
         for (var line = SNAPSHOT.matcher(listing); line.find(); ) {
             if (line.group("log").equals(log)) {
-                snapshots.add(new ArchivedFile.Snapshot(host, directory + "/" + line.group("path"),
-                        Long.parseUnsignedLong(line.group("index"), 16), Long.parseLong(line.group("revision")), readTime(line)));
+                snapshots.add(new ArchivedFile.Snapshot(
+                        host,
+                        directory + "/" + line.group("path"),
+                        Long.parseUnsignedLong(line.group("index"), 16),
+                        Long.parseLong(line.group("revision")),
+                        readTime(line)));
             }
         }
         snapshots.sort(Comparator.comparing(ArchivedFile.Snapshot::path));
@@ -68,8 +80,12 @@ record HostArchive(ArchiverStatus status, List<ArchivedLog> logs) {
         var segments = new TreeMap<String, ArchivedFile.Segment>();
         for (var line = SEGMENT.matcher(listing); line.find(); ) {
             if (line.group("log").equals(log)) {
-                var segment = new ArchivedFile.Segment(host, directory + "/" + line.group("path"), line.group("name"),
-                        line.group("finished") != null, readTime(line));
+                var segment = new ArchivedFile.Segment(
+                        host,
+                        directory + "/" + line.group("path"),
+                        line.group("name"),
+                        line.group("finished") != null,
+                        readTime(line));
                 segments.merge(segment.name(), segment, BinaryOperator.maxBy(BY_COMPLETENESS));
             }
         }
@@ -84,7 +100,10 @@ record HostArchive(ArchiverStatus status, List<ArchivedLog> logs) {
             return new ArchiverStatus(host, installed, Optional.empty(), Optional.empty());
         }
         var result = status.group("result");
-        return new ArchiverStatus(host, installed, Optional.of(Duration.between(readTime(status), readTime(now))),
+        return new ArchiverStatus(
+                host,
+                installed,
+                Optional.of(Duration.between(readTime(status), readTime(now))),
                 result.equals("ok") ? Optional.empty() : Optional.of(result));
     }
 
