@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -124,7 +123,7 @@ public final class HistoryCommand implements Callable<Integer> {
             }
             sources.history().reachBack(start, start);
             var encryption = decryption.loadConfiguration(terminal, session);
-            try (var backups = sources.openBackups(Stream.ofNullable(from).toList(), stores, encryption)) {
+            try (var backups = sources.openBackups(from == null ? List.of() : List.of(from), stores, encryption)) {
                 print(
                         terminal,
                         sources,

@@ -163,7 +163,7 @@ public final class UndoChangeCommand implements Callable<Integer> {
                             + " is from before a restore, so the history does not show what the created objects contain now; omit --delete-created");
         }
         Predicate<LoggedChange> isInRange = change -> first <= change.revision() && change.revision() <= last;
-        try (var backups = sources.openBackups(Stream.ofNullable(from).toList(), stores, encryption)) {
+        try (var backups = sources.openBackups(from == null ? List.of() : List.of(from), stores, encryption)) {
             history.findOldValues(
                     history.selectAround(first, last).or(isInRange).and(ChangeSummarizer.matchObject(only)), backups);
         }

@@ -73,7 +73,7 @@ class IntentBeforeActionTest {
             }
             var beforeUndo = calls.subList(failure, indexOf(calls, failure, change));
             assertSynced(beforeUndo, "/journal.jsonl", "undo.*step\\W+" + step);
-            assertSynced(beforeUndo, "/journal", "started " + (1_000_000_000_000L + step * 100_000) + " ");
+            assertSynced(beforeUndo, "/journal", "started " + (1_000_000_000_000L + step * 100_000L) + " ");
         }
     }
 

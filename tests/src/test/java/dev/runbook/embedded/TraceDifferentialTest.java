@@ -67,16 +67,18 @@ class TraceDifferentialTest extends LocalShellsTestBase {
         assertThat(different).as("seeds with another trace").isEmpty();
     }
 
-    /** After a rescued failure with run_once, Ansible leaves hosts out of the next playbook, so such a playbook ends a batch. */
+    /**
+     * After a rescued failure with run_once, the other hosts see the ansible_failed_task of an earlier playbook, or are
+     * left out of the next playbook. A playbook in which that can happen therefore runs alone.
+     */
     private static List<Path> selectBatch(List<Path> remaining) throws IOException {
         var batch = new ArrayList<Path>();
-        for (var playbook : remaining) {
-            batch.add(playbook);
+        for (var playbook : remaining.subList(0, Math.min(BATCH_SIZE, remaining.size()))) {
             var text = Files.readString(playbook.resolve("site.yml"));
-            if (batch.size() == BATCH_SIZE
-                    || (text.contains("rescue:") && (text.contains("run_once") || text.contains("include_tasks")))) {
-                break;
+            if (text.contains("rescue:") && (text.contains("run_once") || text.contains("include_tasks"))) {
+                return batch.isEmpty() ? List.of(playbook) : batch;
             }
+            batch.add(playbook);
         }
         return batch;
     }

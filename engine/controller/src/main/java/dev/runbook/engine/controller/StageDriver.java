@@ -33,6 +33,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -218,8 +219,9 @@ public final class StageDriver implements StageSource, AutoCloseable {
         } catch (PlaybookHostReader.UnreadableHostException e) {
             return new Unavailable(toCause(e.problems).orElseThrow().describe());
         } catch (UncheckedIOException e) {
-            return new Unavailable("cannot store the results in "
-                    + engine.store().resultsPath(run.id()) + ": " + e.getCause().getMessage());
+            return new Unavailable(
+                    "cannot store the results in " + engine.store().resultsPath(run.id()) + ": "
+                            + Objects.requireNonNull(e.getCause()).getMessage());
         } catch (RuntimeException e) {
             // A bug in a plugin or in the interpreter would otherwise end every attempt to roll the run back.
             LOG.debug("cannot prepare the next stage", e);

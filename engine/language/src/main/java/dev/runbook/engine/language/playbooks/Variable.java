@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  *
  * @param value returns the value, or throws a {@link MissingValueException}
  * @param isPrivate whether the value derives from output that {@code no_log} hides, or from a private file
- * @param change for a registered result, the steps that decide its field {@code changed}
+ * @param change for a registered result, the steps that decide whether the task has changed its host
  */
 record Variable(Supplier<Object> value, BooleanSupplier isPrivate, Optional<Trigger> change) {
 

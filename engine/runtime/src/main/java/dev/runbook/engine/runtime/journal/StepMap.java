@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class StepMap<V> extends AbstractMap<Integer, V> {
     private static final int CHUNK_SIZE = 64;
 
-    private final List<List<@Nullable V>> chunks;
+    private final List<List<Optional<V>>> chunks;
     private final int size;
 
-    private StepMap(List<List<@Nullable V>> chunks, int size) {
+    private StepMap(List<List<Optional<V>>> chunks, int size) {
         this.chunks = chunks;
         this.size = size;
     }
@@ -40,10 +41,10 @@ final class StepMap<V> extends AbstractMap<Integer, V> {
     StepMap<V> with(int step, V value) {
         var next = new ArrayList<>(chunks);
         while (next.size() <= step / CHUNK_SIZE) {
-            next.add(Collections.<@Nullable V>nCopies(CHUNK_SIZE, null));
+            next.add(Collections.nCopies(CHUNK_SIZE, Optional.empty()));
         }
-        var chunk = new ArrayList<@Nullable V>(next.get(step / CHUNK_SIZE));
-        chunk.set(step % CHUNK_SIZE, value);
+        var chunk = new ArrayList<>(next.get(step / CHUNK_SIZE));
+        chunk.set(step % CHUNK_SIZE, Optional.of(value));
         next.set(step / CHUNK_SIZE, chunk);
         return new StepMap<>(next, containsKey(step) ? size : size + 1);
     }
@@ -51,7 +52,7 @@ final class StepMap<V> extends AbstractMap<Integer, V> {
     @Override
     public @Nullable V get(Object key) {
         return key instanceof Integer step && step >= 0 && step / CHUNK_SIZE < chunks.size()
-                ? chunks.get(step / CHUNK_SIZE).get(step % CHUNK_SIZE)
+                ? chunks.get(step / CHUNK_SIZE).get(step % CHUNK_SIZE).orElse(null)
                 : null;
     }
 

@@ -35,7 +35,7 @@ import java.util.zip.CheckedOutputStream;
  *
  * <p>The file has a header, the clock, the changes and a CRC-32C. A value is either stored in the file, or refers to a
  * <em>source</em>: a database or a WAL segment in the same directory. The header has the size and the CRC-32C of each
- * source, so a source may grow but not change. Numbers are big-endian, and enum constants are stored by position.
+ * source, so a source may grow but not change. Numbers are big-endian.
  */
 public final class ChangeFile implements ChangeHistory {
     /** The characters "rbc" and the version of the format. */
@@ -48,6 +48,13 @@ public final class ChangeFile implements ChangeHistory {
     private static final int UNKNOWN = -2;
 
     private static final int INLINE = -1;
+
+    /** A file has the positions in these lists, and may be the only copy of its values. Add constants only at the end. */
+    private static final List<LoggedChange.Source> STORED_SOURCES = List.of(
+            LoggedChange.Source.DATABASE, LoggedChange.Source.LOG, LoggedChange.Source.LOG_WITH_ESTIMATED_REVISION);
+
+    private static final List<LoggedChange.Kind> STORED_KINDS =
+            List.of(LoggedChange.Kind.WRITE, LoggedChange.Kind.DELETION, LoggedChange.Kind.RANGE_DELETION);
 
     private final List<MemorySegment> sources = new ArrayList<>();
     private final Set<String> sourceNames = new HashSet<>();
@@ -164,8 +171,9 @@ public final class ChangeFile implements ChangeHistory {
         output.writeInt(clock.times().size());
         for (var renewal : clock.times().entrySet()) {
             output.writeLong(renewal.getKey());
-            output.writeLong(renewal.getValue().getEpochSecond());
-            output.writeInt(renewal.getValue().getNano());
+            var time = renewal.getValue();
+            output.writeLong(time.getEpochSecond());
+            output.writeInt(time.getNano());
         }
         output.writeInt(clock.prefixes().size());
         for (var prefix : clock.prefixes()) {
@@ -191,8 +199,8 @@ public final class ChangeFile implements ChangeHistory {
             output.writeBoolean(isNotable);
             output.writeLong(change.index());
             output.writeLong(change.revision());
-            output.writeByte(change.source().ordinal());
-            output.writeByte(change.kind().ordinal());
+            output.writeByte(STORED_SOURCES.indexOf(change.source()));
+            output.writeByte(STORED_KINDS.indexOf(change.kind()));
             writeText(output, change.key());
             writeValue(output, change.value(), sources);
             output.writeLong(change.previousRevision());
@@ -213,8 +221,8 @@ public final class ChangeFile implements ChangeHistory {
             var change = new LoggedChange(
                     input.getLong(),
                     input.getLong(),
-                    LoggedChange.Source.values()[input.get()],
-                    LoggedChange.Kind.values()[input.get()],
+                    STORED_SOURCES.get(input.get()),
+                    STORED_KINDS.get(input.get()),
                     readText(input),
                     readValue(input).orElseThrow(),
                     input.getLong(),
