@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Tells typed steps from Ansible modules, and the keys of the interpreter from those that the loader evaluates. */
 public final class TaskSyntax {
@@ -32,6 +33,8 @@ public final class TaskSyntax {
 
     /** A regular expression for the prefixes of the collections into which Ansible's own modules have moved. */
     public static final String COLLECTION = "(ansible\\.(builtin|legacy|posix)|community\\.general)\\.";
+
+    private static final Pattern COLLECTION_PREFIX = Pattern.compile("^" + COLLECTION);
 
     /** The modules for which no step type stands. */
     private static final List<String> INTERPRETER_MODULES = List.of("""
@@ -96,7 +99,7 @@ public final class TaskSyntax {
 
     /** Returns a module without its {@link #COLLECTION}. */
     public static String removeCollection(String module) {
-        return module.replaceFirst("^" + COLLECTION, "");
+        return COLLECTION_PREFIX.matcher(module).replaceFirst("");
     }
 
     static boolean isLoop(String key) {

@@ -30,7 +30,12 @@ public sealed interface YamlValue {
         }
 
         public Optional<MappingEntry> findMappingEntry(String key) {
-            return entries.stream().filter(entry -> entry.name().equals(key)).findFirst();
+            for (var entry : entries) {
+                if (entry.name().equals(key)) {
+                    return Optional.of(entry);
+                }
+            }
+            return Optional.empty();
         }
 
         public List<String> keys() {

@@ -40,6 +40,9 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
 
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)|\\$\\{(\\w+)}|^~(?=/|$)|[^$]+|\\$");
 
+    private static final Pattern EXPANDABLE_WORD = Pattern.compile("(?s)~(/.*)?|.*\\$\\{?[A-Za-z_].*");
+    private static final Pattern UNEXPANDED_PATH = Pattern.compile("(?s)~[^/].*|.*\\$[{\\w].*");
+
     Optional<Outcome> find(String module) {
         return Optional.ofNullable(
                 switch (module) {
@@ -289,7 +292,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
 
     /** The command module expands environment variables and a leading tilde, and leaves an unknown variable as it is. */
     private static List<String> expandVariables(List<String> argv) {
-        if (argv.stream().noneMatch(word -> word.matches("(?s)~(/.*)?|.*\\$\\{?[A-Za-z_].*"))) {
+        if (argv.stream().noneMatch(EXPANDABLE_WORD.asMatchPredicate())) {
             return argv;
         }
         var words = argv.stream()
@@ -318,7 +321,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
 
     /** Ansible expands these forms. Taken literally, they would hide a file, and a guarded command would overwrite it. */
     private static String requireExpanded(String path) {
-        if (path.matches("(?s)~[^/].*|.*\\$[{\\w].*")) {
+        if (UNEXPANDED_PATH.matcher(path).matches()) {
             throw Refusals.unsupported("$NAME or ~USER in a path", "write out the path");
         }
         return path;

@@ -8,6 +8,7 @@ import dev.runbook.engine.formats.yaml.YamlValue.Sequence;
 import dev.runbook.engine.language.RunbookPlay;
 import dev.runbook.engine.language.StepWhenCondition;
 import dev.runbook.engine.language.TaskSyntax;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,13 +86,17 @@ record Task(
 
     /** Returns the values of a keyword from the play down to this task. */
     List<YamlValue> listInherited(String key) {
-        return Stream.concat(parents.stream(), Stream.of(own))
-                .flatMap(keys -> find(keys, key).stream())
-                .toList();
+        var values = new ArrayList<YamlValue>();
+        for (var keys : parents) {
+            find(keys, key).ifPresent(values::add);
+        }
+        find(own, key).ifPresent(values::add);
+        return values;
     }
 
     Optional<YamlValue> findInherited(String key) {
-        return listInherited(key).stream().reduce((_, inner) -> inner);
+        var values = listInherited(key);
+        return values.isEmpty() ? Optional.empty() : Optional.of(values.getLast());
     }
 
     Task createChild(Mapping child) {
@@ -140,7 +145,7 @@ record Task(
     }
 
     Optional<Role> findRole() {
-        return roles.stream().reduce((_, inner) -> inner);
+        return roles.isEmpty() ? Optional.empty() : Optional.of(roles.getLast());
     }
 
     /** Returns the entry that names the module. */

@@ -32,7 +32,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -390,13 +389,21 @@ final class TaskScope implements PrivateValues {
 
     /** Returns the variables whose names start with {@code ansible_}, and whose values come from the playbook. */
     Set<String> listOwnSettings() {
-        return Stream.concat(
-                        upper.stream().flatMap(layer -> layer.keySet().stream()),
-                        defaults.stream()
-                                .flatMap(layer -> layer.keySet().stream())
-                                .filter(name -> !state.host.vars().containsKey(name)))
-                .filter(name -> name.startsWith("ansible_"))
-                .collect(Collectors.toCollection(TreeSet::new));
+        var names = new TreeSet<String>();
+        addSettings(defaults, names);
+        names.removeIf(state.host.vars()::containsKey);
+        addSettings(upper, names);
+        return names;
+    }
+
+    private static void addSettings(List<? extends Map<String, ?>> layers, Set<String> names) {
+        for (var layer : layers) {
+            for (var name : layer.keySet()) {
+                if (name.startsWith("ansible_")) {
+                    names.add(name);
+                }
+            }
+        }
     }
 
     boolean isRegisteredResult(String name) {
