@@ -90,6 +90,9 @@ public final class ArchiveReader {
             throws UnreachablePointException {
         var refusals = new ArrayList<UnreachablePointException>();
         for (var timeline : selectTimelines(target)) {
+            if (target instanceof RecoveryTarget.Latest) {
+                reportLaterHistories(timeline);
+            }
             for (var origin : listSnapshotsBefore(timeline, target)) {
                 try {
                     var file = files.create();
@@ -155,6 +158,17 @@ public final class ArchiveReader {
             }
         }
         return selected;
+    }
+
+    /** The archive does not show whether a lower revision comes from a loss of data or from a restore with another tool. */
+    private void reportLaterHistories(Timeline used) {
+        for (var other : archive.timelines()) {
+            if (other.lastTime().isAfter(used.lastTime()) && other.lastRevision() < used.lastRevision()) {
+                failures.add("a later history with fewer revisions was in use until " + other.lastTime()
+                        + ". If the cluster was restored or rebuilt on purpose, keep that history with -e until="
+                        + other.lastRevision());
+            }
+        }
     }
 
     private void reportOtherHistories(Timeline used, RecoveryTarget target) {

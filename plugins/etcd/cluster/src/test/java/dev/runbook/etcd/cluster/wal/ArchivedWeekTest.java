@@ -358,6 +358,8 @@ class ArchivedWeekTest {
         a.archive(now, "");
         assertThat(findWindows(a)).containsAll(before).hasSize(before.size() + 1);
         assertReplays(revision);
+        assertThatThrownBy(() -> findPoint(new ArchiveReader(list(a)), new RecoveryTarget.Latest()))
+                .hasMessageContaining("a later history with fewer revisions was in use until " + now);
     }
 
     private void checkSizeLimitHoldsWhileMemberIsDown() throws Exception {

@@ -8,6 +8,7 @@ import dev.runbook.etcd.cluster.facts.HostFacts;
 import dev.runbook.etcd.doctor.evidence.ArchiveEvidence;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -88,15 +89,41 @@ record ArchiveChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 CauseKind.ARCHIVE_STALLED, host, "the continuous backup has stalled", evidence, inspect, install));
     }
 
-    /** Returns a restore from the archive, if the archive has a higher revision than every other known copy. */
-    Optional<NextStep> buildRestoreStep(List<RecoverySource> known, String downtime) {
-        return archive().windows().stream()
+    /**
+     * Returns the restores from the archive, if the archive has a higher revision than every other known copy. If the
+     * revision has gone back, only the user knows whether the later history is the wanted one, so both are offered.
+     */
+    List<NextStep> buildRestoreSteps(List<RecoverySource> known, String downtime) {
+        var windows = archive().windows().stream()
                 .filter(window -> !window.rolledBack())
-                .max(Comparator.comparingLong(RecoverableWindow::lastRevision))
-                .filter(window -> known.stream().allMatch(source -> source.revision() < window.lastRevision()))
-                .map(window -> new NextStep(
-                        "Restore the cluster from the continuous backup. The plan shows whether later revisions can be reached.",
-                        List.of(commands.formatApply("restore", "until=" + window.lastRevision())),
-                        downtime + "; writes after " + window.end() + " are lost"));
+                .toList();
+        if (windows.isEmpty()) {
+            return List.of();
+        }
+        var highest = Collections.max(windows, Comparator.comparingLong(RecoverableWindow::lastRevision));
+        if (known.stream().anyMatch(source -> source.revision() >= highest.lastRevision())) {
+            return List.of();
+        }
+        var newest = Collections.max(windows, Comparator.comparing(RecoverableWindow::end));
+        if (newest.lastRevision() == highest.lastRevision()) {
+            return List.of(buildRestoreStep("Restore the cluster from the continuous backup.", highest, downtime));
+        }
+        return List.of(
+                buildRestoreStep(
+                        "The continuous backup has two histories, because the revision went back after " + highest.end()
+                                + ". If etcd lost its data then, restore the earlier history.",
+                        highest,
+                        downtime),
+                buildRestoreStep(
+                        "If the cluster was restored or rebuilt on purpose then, restore the later history instead.",
+                        newest,
+                        downtime));
+    }
+
+    private NextStep buildRestoreStep(String description, RecoverableWindow window, String downtime) {
+        return new NextStep(
+                description + " The plan shows whether later revisions can be reached.",
+                List.of(commands.formatApply("restore", "until=" + window.lastRevision())),
+                downtime + "; writes after " + window.end() + " are lost");
     }
 }

@@ -259,9 +259,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                             found.keyOptions())));
         }
         if (survivors.isEmpty()) {
-            new ArchiveChecks(cluster, commands)
-                    .buildRestoreStep(known, RESTORE_DOWNTIME)
-                    .ifPresent(steps::add);
+            steps.addAll(new ArchiveChecks(cluster, commands).buildRestoreSteps(known, RESTORE_DOWNTIME));
         }
         if (survivor.isEmpty() && !survivors.isEmpty()) {
             // The files of the survivors could not be read, so their data cannot be compared.

@@ -957,6 +957,21 @@ class DiagnoserTest {
     }
 
     @Test
+    void offersBothArchivedHistoriesIfTheRevisionWentBack() {
+        var restored = Instant.parse("2026-03-05T00:00:00Z");
+        var windows = List.of(
+                new RecoverableWindow(10, 900, restored.minusSeconds(9000), restored, false),
+                new RecoverableWindow(20, 70, restored.plusSeconds(60), restored.plusSeconds(9000), false));
+        var cluster = stacked().withArchive(new ArchiveEvidence(List.of(), windows, List.of()));
+        for (var host : List.of("cp1", "cp2", "cp3")) {
+            cluster.stopMember(host).eraseData(host);
+        }
+
+        assertThat(cluster.diagnose().causes().toString())
+                .containsSubsequence("If etcd lost its data", "until=900", "on purpose", "until=70");
+    }
+
+    @Test
     void doesNotWarnAboutContinuousBackupThatWasTurnedOff() {
         var reverted = new ArchiverStatus("cp1", false, Optional.of(Duration.ofDays(3)), Optional.empty());
 
