@@ -195,6 +195,11 @@ public final class UndoChangeCommand implements Callable<Integer> {
         var options = new UndeleteOptions(all, overwrite, Optional.empty(), false, api.dropUnknownFields, false);
         var patterns = excludes.stream().map(ObjectPattern::new).toList();
         var selection = new ChangeSelection(history, encryption, ranges, only);
+        if (selection.changes().stream()
+                .anyMatch(each -> each.change().source() == LoggedChange.Source.LOG_WITH_ESTIMATED_REVISION)) {
+            terminal.printNote(
+                    "warning: etcd has compacted these revisions, so their numbers are estimates. If the range was printed on another controller, it may select other changes here; list the history again on this one");
+        }
         var plan = new UndoPlanner(history, encryption, client, options, deleteCreated).plan(selection, patterns);
         var remaining =
                 selection.findRemaining(plan.matchCreatedObjects().or(key -> ObjectPattern.matchesAny(patterns, key)));

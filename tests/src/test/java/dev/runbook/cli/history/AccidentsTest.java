@@ -129,7 +129,8 @@ class AccidentsTest {
 
         var undone = cluster.followUndo(readHistory()).expect(ExitCode.DONE);
 
-        assertThat(undone.stdout()).doesNotContain("changes remain");
+        // The plan would name a second row, whether that row is next to the range or within it.
+        assertThat(undone.stdout()).doesNotContain("changes remain", "keeping another change", "covers only a part");
         assertThat(release.readState()).isEqualTo(before);
         assertThat(release.run("k get issuers; helm -n $ns status app")).contains("STATUS: deployed");
         assertThat(release.run("""
@@ -216,6 +217,15 @@ class AccidentsTest {
 
         database.run("k delete pod db; k wait pv/$ns --for jsonpath=.status.phase=Released --timeout 4m");
         cluster.followUndo(history).expect(ExitCode.DONE);
+        database.run("k wait pvc/data-db-0 pv/$ns --for jsonpath=.status.phase=Bound --timeout 4m");
+
+        // No provisioner runs, so the volume outlives its claim in spite of the policy.
+        database.run("k patch pv $ns -p 'spec: {persistentVolumeReclaimPolicy: Delete}'");
+        cluster.beginIncident();
+        database.run("k delete pvc data-db-0");
+        assertThat(cluster.followUndo(readHistory()).expect(ExitCode.DONE).stdout())
+                .contains("Check the data");
+        assertThat(database.run(READ_POLICY)).isEqualTo("Retain");
         database.run("k wait pvc/data-db-0 pv/$ns --for jsonpath=.status.phase=Bound --timeout 4m");
     }
 

@@ -225,7 +225,10 @@ final class ClusterComparison {
         if (object.isType(ApiObject.VOLUME) && isBoundToDeletedClaim(current)) {
             return new RestoreDecision(
                     Action.RELEASE_VOLUME,
-                    "the volume's claimRef is updated so that the restored claim can bind to the volume");
+                    "the volume's claimRef is updated so that the restored claim can bind to the volume"
+                            + (hasRetainReclaimPolicy(current)
+                                    ? ""
+                                    : ", and its reclaim policy is set to Retain. Check the data, because the deletion of the disk may have begun"));
         }
         var volume = object.getText("/spec/volumeName");
         if (object.isType(ApiObject.CLAIM) && !volume.isEmpty() && isBoundToOtherVolume(current, volume)) {
@@ -313,7 +316,7 @@ final class ClusterComparison {
     }
 
     /**
-     * Returns whether a retained PersistentVolume still refers to the UID of a deleted PersistentVolumeClaim that is
+     * Returns whether a PersistentVolume still refers to the UID of a deleted PersistentVolumeClaim that is
      * now being restored.
      */
     private boolean isBoundToDeletedClaim(ApiObject volume) {
@@ -323,7 +326,6 @@ final class ClusterComparison {
                 && claim.origin() != SelectionReason.EXCLUDED
                 && live.findFailure(claim.object()).isEmpty()
                 && !boundUid.isEmpty()
-                && hasRetainReclaimPolicy(volume)
                 && isVolumeAvailableToClaim(volume, claim.object())
                 && findLiveClaim(volume)
                         .map(current ->
@@ -375,7 +377,8 @@ final class ClusterComparison {
                     + volume.getText("/spec/claimRef/name") + "; the claim stays pending";
         }
         boolean isReclaimed = volume.isBeingDeleted()
-                || (!hasRetainReclaimPolicy(volume)
+                || (inBackup.origin() == SelectionReason.EXCLUDED
+                        && !hasRetainReclaimPolicy(volume)
                         && !volume.getText("/spec/claimRef/uid").isEmpty());
         return isReclaimed
                 ? "volume " + name + " is being reclaimed; the claim stays pending"

@@ -150,9 +150,15 @@ final class DryRun {
         var obstacle = "the API server refused a dry run: " + refusal.describe();
         // A policy can depend on any other object, such as a label of the namespace that the plan sets back.
         boolean followsOtherWrite = writes.getFirst().stage().compareTo(write.stage()) < 0;
-        return refusal.isTemporary() || followsOtherWrite
-                ? write.withCaveat(obstacle + ". The write is still tried in its turn")
-                : write.block(obstacle);
+        if (refusal.isTemporary() || followsOtherWrite) {
+            return write.withCaveat(obstacle + ". The write is still tried in its turn");
+        }
+        // The objects of a stage are written concurrently, so this write could not rely on any other.
+        return write.block(
+                refusals.size() < writes.size()
+                        ? obstacle
+                                + ". If the object needs another object of this plan, run this command again afterwards"
+                        : obstacle);
     }
 
     /** Returns whether the API server accepts a write that may bring the webhook's server back. */

@@ -254,7 +254,12 @@ final class ObjectWriter {
         var volume = readObjectIfUnchanged();
         var patch = JsonNodeFactory.instance.objectNode();
         patch.putObject("metadata").put("resourceVersion", volume.getText("/metadata/resourceVersion"));
-        patch.putObject("spec").putObject("claimRef").putNull("uid").putNull("resourceVersion");
+        // A volume with the policy Delete outlives its claim while it is attached, or while its provisioner is down.
+        patch.putObject("spec")
+                .put("persistentVolumeReclaimPolicy", "Retain")
+                .putObject("claimRef")
+                .putNull("uid")
+                .putNull("resourceVersion");
         return client.patch(volume, "", patch, options);
     }
 

@@ -54,8 +54,8 @@ public record PlannedObject(
         /** Deletes an object whose creation is undone. */
         DELETE,
         /**
-         * Removes the UID of a deleted claim from a retained PersistentVolume, so that the restored claim can bind to
-         * it.
+         * Removes the UID of a deleted claim from a PersistentVolume, so that the restored claim can bind to it, and sets
+         * the reclaim policy to Retain.
          */
         RELEASE_VOLUME,
         /** Sets the reclaim policy of a PersistentVolume to Retain, because its claim is about to go. */

@@ -85,35 +85,39 @@ final class VolumeProtection {
 
     private Map<String, ApiObject> findEndangeredVolumes() throws ApiException {
         var claims = findDepartingClaims();
+        // The claims of such a namespace may be gone already, while their volumes still wait for the provisioner.
+        var namespaces = new HashSet<String>();
+        for (var object : departing.values()) {
+            if (object.isType("Namespace")) {
+                namespaces.add(object.name());
+            }
+        }
         var volumes = new TreeMap<String, ApiObject>();
         for (var volume : client.list("v1", ApiObject.VOLUME, "")) {
             var claim = volume.getText("/spec/claimRef/uid");
             if (!ClusterComparison.hasRetainReclaimPolicy(volume)
                     && !claim.isEmpty()
-                    && (claims.contains(claim) || departing.containsKey(volume.uid()))) {
+                    && (claims.contains(claim)
+                            || namespaces.contains(volume.getText("/spec/claimRef/namespace"))
+                            || departing.containsKey(volume.uid()))) {
                 volumes.put(volume.name(), volume);
             }
         }
         return volumes;
     }
 
-    /** Returns the UIDs of the claims that go by themselves, with their namespace or with a direct owner. */
+    /** Returns the UIDs of the claims that go by themselves or with a direct owner. */
     private Set<String> findDepartingClaims() throws ApiException {
-        var departingNamespaces = new HashSet<String>();
         var namespaces = new HashSet<String>();
         for (var object : departing.values()) {
-            if (object.isType("Namespace")) {
-                departingNamespaces.add(object.name());
-            } else if (!object.namespace().isEmpty()) {
+            if (!object.namespace().isEmpty()) {
                 namespaces.add(object.namespace());
             }
         }
-        namespaces.addAll(departingNamespaces);
         var uids = new HashSet<String>();
         for (var namespace : namespaces) {
             for (var claim : client.list("v1", ApiObject.CLAIM, namespace)) {
-                if (departingNamespaces.contains(namespace)
-                        || departing.containsKey(claim.uid())
+                if (departing.containsKey(claim.uid())
                         || claim.ownerReferences().stream()
                                 .anyMatch(owner ->
                                         departing.containsKey(owner.path("uid").asString("")))) {
