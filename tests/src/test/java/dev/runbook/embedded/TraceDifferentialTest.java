@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -148,8 +149,11 @@ class TraceDifferentialTest extends LocalShellsTestBase {
     private void writeInventory() throws IOException {
         var inventory = new StringBuilder("all:\n  vars: {ansible_connection: local}\n  hosts:\n");
         for (var host : TraceGenerator.HOSTS) {
-            inventory.append("    %1$s: {ansible_python_interpreter: /usr/bin/env TEST_HOST=%1$s /usr/bin/python3}\n"
-                    .formatted(host));
+            var python = Files.writeString(
+                    directory.resolve("python-" + host),
+                    "#!/bin/sh\nTEST_HOST=" + host + " exec /usr/bin/python3 \"$@\"\n");
+            Files.setPosixFilePermissions(python, PosixFilePermissions.fromString("rwx------"));
+            inventory.append("    %s: {ansible_python_interpreter: %s}\n".formatted(host, python));
         }
         Files.writeString(directory.resolve("inventory.yml"), inventory);
     }

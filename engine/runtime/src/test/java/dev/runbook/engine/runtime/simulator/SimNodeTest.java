@@ -57,7 +57,7 @@ class SimNodeTest extends NodeContractTest {
         assertThat(sim.executedActions()).containsExactly(action.describe());
         assertThat(sim.executedUndoActions()).isEmpty();
 
-        sim.execute(new ActionBatch(RUN, 2, 11_000_003, List.of(action)), (_, _) -> {});
+        sim.execute(new ActionBatch(RUN, 2, 11_000_000_000_003L, List.of(action)), (_, _) -> {});
         assertThat(sim.executedUndoActions()).containsExactly(action.describe());
     }
 
