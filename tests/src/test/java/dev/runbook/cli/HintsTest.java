@@ -51,6 +51,7 @@ class HintsTest {
     /** The options of other tools, such as etcd, Kubernetes, kubectl, k3s, crictl, sops and shell commands. */
     private static final Set<String> THIRD_PARTY_OPTIONS = Set.of(
             "--print-architecture",
+            "--property",
             "--strip",
             "--strip-components",
             "--no-same-owner",
