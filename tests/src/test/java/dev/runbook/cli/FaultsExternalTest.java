@@ -112,6 +112,12 @@ public class FaultsExternalTest {
         harness.assertFailsAndRollsBack(corruptDatabaseFault(), directory);
     }
 
+    @Test
+    void rollsBackEveryHostWhenDataCannotBeSwitched(@TempDir Path directory) {
+        harness.assertFailsAndRollsBack(
+                FaultsStackedTest.takenPathForOldData("etcd2", "/var/lib/etcd/default"), directory);
+    }
+
     @ParameterizedTest
     @MethodSource("moreFaults")
     @Tag("thorough")

@@ -47,7 +47,20 @@ public class FaultsStackedTest {
     }
 
     public static Stream<InjectedFault> faults() {
-        return Stream.concat(faultsWhileStopping(), faultsAfterStopping());
+        return Stream.concat(
+                Stream.concat(faultsWhileStopping(), faultsAfterStopping()),
+                Stream.of(takenPathForOldData("cp2", "/var/lib/etcd")));
+    }
+
+    /** This fault does not depend on how etcd runs, so the full suite injects it on the cheaper cluster under systemd. */
+    static InjectedFault takenPathForOldData(String host, String dataDirectory) {
+        return InjectedFault.inStep(
+                "the path for the old data is taken",
+                host,
+                SWITCH,
+                "mkdir " + dataDirectory + ".runbook-{{ run.id }}/old",
+                SWITCH,
+                "both " + dataDirectory + " and " + dataDirectory + ".runbook-");
     }
 
     private static Stream<InjectedFault> faultsWhileStopping() {
@@ -66,13 +79,6 @@ public class FaultsStackedTest {
                                 "has changed since the plan was created")
                         .withRepairScript("f=" + MANIFESTS
                                 + "etcd.yaml; tail -n 1 $f | grep -qx '# mine'; cp -p /root/etcd.yaml $f"),
-                InjectedFault.inStep(
-                        "the path for the old data is taken",
-                        "cp2",
-                        SWITCH,
-                        "mkdir /var/lib/etcd.runbook-{{ run.id }}/old",
-                        SWITCH,
-                        "both /var/lib/etcd and /var/lib/etcd.runbook-"),
                 InjectedFault.inStep(
                                 "the kubelet rejects a manifest",
                                 "cp1",
@@ -110,6 +116,12 @@ public class FaultsStackedTest {
     @MethodSource("faultsAfterStopping")
     void rollsBackEveryHostWhenRestoreStepFails(InjectedFault fault, @TempDir Path directory) {
         harness.assertFailsAndRollsBack(fault, directory);
+    }
+
+    @Test
+    @Tag("thorough")
+    void rollsBackEveryHostWhenDataCannotBeSwitched(@TempDir Path directory) {
+        harness.assertFailsAndRollsBack(takenPathForOldData("cp2", "/var/lib/etcd"), directory);
     }
 
     /** The kubelets restart before the run is resumed. Without an API server, they start pods but remove none. */

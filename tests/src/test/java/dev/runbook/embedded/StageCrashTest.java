@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * <p>By default, every recovery is tried before and after each stage boundary, and one of them at each other event. With {@code
  * -Dcrash.points=every}, every recovery is tried at every event.
  */
+@Tag("slow")
 @ResourceLock(ControlPlanes.NO_FLEET)
 class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
     private static final List<String> HOSTS = List.of("a", "b");
