@@ -50,8 +50,8 @@
     <test.excludedGroups>thorough</test.excludedGroups>
     <!-- Allows running a single test in one module while its upstream modules are also built. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <!-- Options for the JVM that runs the tests. Like a command, a module's tests need the optimizing compiler mostly for cryptography. -->
-    <test.jvm>"@${maven.multiModuleProjectDirectory}/src/dist/java.options" -Xms512m -Xmn256m</test.jvm>
+    <!-- Options for the JVM that runs the tests. A module's tests end before the optimizing compiler pays off. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvm>
     <!-- The number of test classes that run in parallel. Many tests wait for external processes. -->
     <test.parallelism>2</test.parallelism>
     <!-- A module builds a test jar only if the tests of other modules use its fixtures. -->
