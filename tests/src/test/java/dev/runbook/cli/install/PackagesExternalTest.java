@@ -15,8 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Installs each package in a container without Java. The Maven profile {@code dist} runs this test after building the
@@ -32,16 +30,30 @@ class PackagesExternalTest {
     @TempDir
     private Path directory;
 
-    @ParameterizedTest
-    @CsvSource({
-        "deb, dpkg -i /dist/*.deb",
-        "tar.gz, tar -xzf /dist/*.tar.gz -C /opt && ln -s /opt/runbook-*/bin/runbook /usr/local/bin/"
-    })
-    void restoresWithoutJava(String kind, String install) throws IOException, InterruptedException {
-        assertThat(PACKAGES.resolve("SHA256SUMS")).as("the packages were built").isRegularFile();
+    @Test
+    void restoresWithDebianPackageWithoutJava() throws IOException, InterruptedException {
         var members = ControlPlanes.external(DebianSuite.TRIXIE);
         members.awaitHealthy();
         var clusters = members.clusterIds().values();
+
+        installAndBackUp("dpkg -i /dist/*.deb", "apply restore -e snapshot=/root/backup.db");
+
+        members.awaitHealthy();
+        assertThat(members.clusterIds().values()).doesNotContainAnyElementsOf(clusters);
+    }
+
+    /** The archive has the same runtime and jars as the Debian package, so it does not repeat the restore. */
+    @Test
+    void backsUpWithArchiveWithoutJava() throws IOException, InterruptedException {
+        installAndBackUp(
+                "tar -xzf /dist/*.tar.gz -C /opt && ln -s /opt/runbook-*/bin/runbook /usr/local/bin/",
+                "test -s /root/backup.db");
+    }
+
+    private void installAndBackUp(String install, String afterwards) throws IOException, InterruptedException {
+        assertThat(PACKAGES.resolve("SHA256SUMS")).as("the packages were built").isRegularFile();
+        var members = ControlPlanes.external(DebianSuite.TRIXIE);
+        members.awaitHealthy();
         var fleet = members.fleet().directory();
         var image = TestClusterImages.ensureExternalEtcdImage(DebianSuite.TRIXIE, _ -> {});
 
@@ -58,12 +70,10 @@ class PackagesExternalTest {
                 "--entrypoint=sh",
                 image,
                 "-c",
-                restoreScript(install, fleet));
+                buildScript(install, fleet, afterwards));
 
         assertThat(result.status()).as(result.output()).isZero();
         assertThat(result.output()).contains("<h1>Succeeded</h1>");
-        members.awaitHealthy();
-        assertThat(members.clusterIds().values()).doesNotContainAnyElementsOf(clusters);
     }
 
     @Test
@@ -76,16 +86,16 @@ class PackagesExternalTest {
                 .noneMatch(line -> line.matches(".*/(runbook-fleet|runbook-demo|testcontainers|docker-java).*"));
     }
 
-    private static String restoreScript(String install, Path fleet) {
+    private static String buildScript(String install, Path fleet, String afterwards) {
         return """
             set -eu
             if command -v java; then exit 1; fi
             %s
             apply() { runbook apply "$@" -i %2$s/inventory.yml --known-hosts %2$s/known_hosts -y; }
             apply backup -e to=/root/backup.db
-            apply restore -e snapshot=/root/backup.db
+            %3$s
             runbook runs show "$(runbook runs list | head -n 1 | cut -d ' ' -f 1)" --html /root/run.html
             grep -o '<h1>.*</h1>' /root/run.html
-            """.formatted(install, fleet);
+            """.formatted(install, fleet, afterwards);
     }
 }

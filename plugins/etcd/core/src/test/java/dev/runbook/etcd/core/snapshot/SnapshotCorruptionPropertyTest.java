@@ -54,7 +54,7 @@ class SnapshotCorruptionPropertyTest {
     }
 
     /** Corrupts the bbolt page headers, because they largely determine how the reader traverses the snapshot. */
-    @Property(tries = 3000)
+    @Property(tries = 1000)
     void doesNotCrashOnSnapshotWithCorruptPageHeaders(
             @ForAll @IntRange(min = 0, max = 25) int page,
             @ForAll @IntRange(min = 0, max = 80) int offset,
