@@ -1,6 +1,7 @@
 package dev.runbook.engine.controller;
 
 import dev.runbook.api.step.RunIdentity;
+import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.ZoneOffset;
@@ -19,7 +20,11 @@ public final class RunIdentityGenerator {
     public static RunIdentity createRunIdentity(RunStore store, Clock clock) {
         var random = new SecureRandom();
         var now = clock.instant();
-        var id = TIMESTAMP_FORMAT.format(now) + "-" + generateRandomHex(random, 2);
+        String id;
+        // The random part is short enough to type, so runs of the same second sometimes draw the same one.
+        do {
+            id = TIMESTAMP_FORMAT.format(now) + "-" + generateRandomHex(random, 2);
+        } while (Files.exists(store.runDirectory(id)) || Files.exists(store.runDirectory(id + SIMULATED_SUFFIX)));
         return new RunIdentity(id, "runbook-" + id + "-" + generateRandomHex(random, 8), now, store.runDirectory(id));
     }
 
