@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -46,86 +48,92 @@ class OldValuesTest {
 
     private TestCluster fleet;
 
+    @BeforeEach
+    void startFleet() {
+        fleet = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 1);
+    }
+
+    @AfterEach
+    void stopFleet() {
+        fleet.close();
+    }
+
     @Test
     void findsOldValuesInEverySourceAndCountsThoseThatAreLost() throws IOException {
-        try (var started = TestCluster.startWithExternalEtcd(DebianSuite.TRIXIE, 1)) {
-            fleet = started;
-            runOnMember("""
+
+        runOnMember("""
         ctl put /registry/namespaces/kube-system '{"metadata":{"uid":"1"}}'
         tick 01; for name in early cached friday; do map $name old; done; ctl put /range/a 1; ctl put /range/b 1
         ctl snapshot save /run/backup.db
         """);
-            var prompt = createController("prompt");
-            var late = createController("late");
-            var backup = directory.resolve("backup.db");
-            Files.write(backup, Base64.getMimeDecoder().decode(runOnMember("base64 /run/backup.db")));
-            prompt.shell()
-                    .run(OperatorShell.findCommand(prompt.runCli("history"), "runbook apply continuous-backup")
-                            + " -e min_free_percent=0");
+        var prompt = createController("prompt");
+        var late = createController("late");
+        var backup = directory.resolve("backup.db");
+        Files.write(backup, Base64.getMimeDecoder().decode(runOnMember("base64 /run/backup.db")));
+        prompt.shell()
+                .run(OperatorShell.findCommand(prompt.runCli("history"), "runbook apply continuous-backup")
+                        + " -e min_free_percent=0");
 
-            runOnMember(
-                    "systemctl stop runbook-etcd-archive.timer; tick 02; map early newer; tick 03; map friday new; tick 04");
-            prompt.runCli("history");
-            purgeLogAndHideArchive();
+        runOnMember(
+                "systemctl stop runbook-etcd-archive.timer; tick 02; map early newer; tick 03; map friday new; tick 04");
+        prompt.runCli("history");
+        purgeLogAndHideArchive();
 
-            // The first command secures the values even though it refuses.
-            runOnMember("tick 05; map early new; tick 06; ctl del --prefix /range/; tick 07");
-            prompt.runCli("history undo 999999", ExitCode.BAD_INPUT);
-            var database = prompt.shell()
-                    .run("stat -c '%i %y' state/cache/history/*-database")
-                    .stdout();
-            runOnMember("map cached new; tick 08; compact; map last new");
-            assertThat(prompt.runCli("history").stdout())
-                    .containsPattern("cached: .*data.old")
-                    .contains("last/last created");
-            assertThat(prompt.shell()
-                            .run("stat -c '%i %y' state/cache/history/*-database")
-                            .stdout())
-                    .isEqualTo(database);
-            assertThat(prompt.shell()
-                            .run("find state/cache/history state/old-values -perm /077")
-                            .stdout())
-                    .isEmpty();
+        // The first command secures the values even though it refuses.
+        runOnMember("tick 05; map early new; tick 06; ctl del --prefix /range/; tick 07");
+        prompt.runCli("history undo 999999", ExitCode.BAD_INPUT);
+        var database = prompt.shell()
+                .run("stat -c '%i %y' state/cache/history/*-database")
+                .stdout();
+        runOnMember("map cached new; tick 08; compact; map last new");
+        assertThat(prompt.runCli("history").stdout())
+                .containsPattern("cached: .*data.old")
+                .contains("last/last created");
+        assertThat(prompt.shell()
+                        .run("stat -c '%i %y' state/cache/history/*-database")
+                        .stdout())
+                .isEqualTo(database);
+        assertThat(prompt.shell()
+                        .run("find state/cache/history state/old-values -perm /077")
+                        .stdout())
+                .isEmpty();
 
-            assertThat(prompt.shell()
-                            .run(
-                                    "touch -d '61 minutes ago' state/cache/history/*; runbook runs >&2; ls state/cache/history")
-                            .stdout())
-                    .isEmpty();
-            var kept = prompt.runCli("history");
-            assertEveryValueIsKnown(kept);
-            var purged = prompt.runCli("history --until 2100-01-01T03:30:00Z");
-            assertThat(purged.stdout()).containsPattern("> .*friday: .*data.old");
-            assertThat(purged.stderr()).contains("only those that an earlier command kept");
-            prompt.shell().follow(kept, "runbook runs clean");
-            assertThat(prompt.shell()
-                            .run("find state/cache/history state/old-values -type f")
-                            .stdout())
-                    .isEmpty();
+        assertThat(prompt.shell()
+                        .run(
+                                "touch -d '61 minutes ago' state/cache/history/*; runbook runs >&2; ls state/cache/history")
+                        .stdout())
+                .isEmpty();
+        var kept = prompt.runCli("history");
+        assertEveryValueIsKnown(kept);
+        var purged = prompt.runCli("history --until 2100-01-01T03:30:00Z");
+        assertThat(purged.stdout()).containsPattern("> .*friday: .*data.old");
+        assertThat(purged.stderr()).contains("only those that an earlier command kept");
+        prompt.shell().follow(kept, "runbook runs clean");
+        assertThat(prompt.shell()
+                        .run("find state/cache/history state/old-values -type f")
+                        .stdout())
+                .isEmpty();
 
-            assertThat(late.runCli("history").stdout()).contains("cached/cached changed (1 of 1 old values lost)");
-            // The backup has an earlier version of "early" than the change replaced.
-            assertThat(late.runCli("history --from " + backup).stdout())
-                    .containsPattern("cached: .*data.old")
-                    .contains("early/early changed (1 of 1 old values lost)");
+        assertThat(late.runCli("history").stdout()).contains("cached/cached changed (1 of 1 old values lost)");
+        // The backup has an earlier version of "early" than the change replaced.
+        assertThat(late.runCli("history --from " + backup).stdout())
+                .containsPattern("cached: .*data.old")
+                .contains("early/early changed (1 of 1 old values lost)");
 
-            late.shell()
-                    .run(
-                            "for file in state/cache/history/*.wal; do printf damage | dd of=$file bs=1 seek=500 conv=notrunc; done");
-            runOnMember("mv /var/lib/hidden /var/lib/runbook-etcd-archive; archive");
-            var archived = late.runCli("history");
-            assertThat(archived.stdout())
-                    .containsPattern("cached: .*data.old")
-                    .contains("early/early changed (old values not yet read from the archive)");
-            assertThat(late.runCli("history early").stdout()).containsPattern("early: .*data.newer");
-            var friday = late.runCli("history --until 2100-01-01T03:30:00Z");
-            assertThat(friday.stdout())
-                    .containsPattern("> .*friday: .*data.old")
-                    .doesNotContain("cached/cached");
-            assertThat(late.runCli("history --until 2001-01-01T00:00:00Z", ExitCode.BAD_INPUT)
-                            .stderr())
-                    .contains("is not in the history");
-        }
+        late.shell()
+                .run(
+                        "for file in state/cache/history/*.wal; do printf damage | dd of=$file bs=1 seek=500 conv=notrunc; done");
+        runOnMember("mv /var/lib/hidden /var/lib/runbook-etcd-archive; archive");
+        var archived = late.runCli("history");
+        assertThat(archived.stdout())
+                .containsPattern("cached: .*data.old")
+                .contains("early/early changed (old values not yet read from the archive)");
+        assertThat(late.runCli("history early").stdout()).containsPattern("early: .*data.newer");
+        var friday = late.runCli("history --until 2100-01-01T03:30:00Z");
+        assertThat(friday.stdout()).containsPattern("> .*friday: .*data.old").doesNotContain("cached/cached");
+        assertThat(late.runCli("history --until 2001-01-01T00:00:00Z", ExitCode.BAD_INPUT)
+                        .stderr())
+                .contains("is not in the history");
     }
 
     private static void assertEveryValueIsKnown(CliResult history) {

@@ -407,7 +407,7 @@ class SystemdLifeTest implements CompletionCheck.Subject {
     @Order(13)
     void restoresFromContinuousBackupAndKeepsItAfterRevert() {
         if (archiveRun.isEmpty()) {
-            startsContinuousBackup();
+            archiveRun = apply("continuous-backup", "min_free_percent=0").runId();
         }
         // A run that the timer has already begun may have missed the last restore.
         runOnAll("systemctl start runbook-etcd-archive || :; systemctl start runbook-etcd-archive");
