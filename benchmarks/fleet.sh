@@ -1,6 +1,5 @@
 # shellcheck shell=sh
-# Helpers for benchmarks that start a test cluster and time commands while a client writes. Requires fleet/setup and Debian's
-# python3-h2.
+# Helpers for benchmarks that start a test cluster and time commands while a client writes.
 top=$(cd "$(dirname "$0")/.." && pwd)
 runbook=${RUNBOOK:-$top/runbook}
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/runbook-benchmark.XXXXXX")
@@ -8,6 +7,11 @@ export PYTHONDONTWRITEBYTECODE=1 RUNBOOK_STATE="$work/state" TESTCONTAINERS_RYUK
 writer='' running='' servers=''
 trap 'kill -9 $writer $servers 2>/dev/null || :; kill $running 2>/dev/null || :; wait; rm -r "$work"' EXIT
 trap 'exit 130' INT TERM
+
+# Exits unless the prerequisites of every test cluster and the given ones are met. benchmarks/require lists the names.
+require() { # prerequisite...
+    "$top/benchmarks/require" root docker flock nsenter zstd "$runbook" "$@"
+}
 
 # start_fleet ARGUMENT...: runs TestClusterMain, and sets $fleet (the test cluster's directory), $nodes (container IDs) and $addresses.
 start_fleet() {

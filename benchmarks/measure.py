@@ -52,7 +52,7 @@ class Bench:
         (directory / "ansible.cfg").touch()
 
     def compare(self, work, delay, tools, check):
-        """Runs the tools in rotation, so that changes in machine speed affect all equally. The first is the baseline."""
+        """Runs the tools in rotation, so that changes in machine speed affect all equally. The first is runbook."""
         words = self.options.tools.lower().split(",")
         rows = [Row(work, delay, tool.name, [], "") for tool in tools if any(word in tool.name.lower() for word in words)]
         self.rows += rows
@@ -110,7 +110,7 @@ class Bench:
     def format_table(self, versions):
         """Formats the results as a Markdown table, preceded by a line that describes the environment."""
         lines = [
-            "| workload | delay | tool | median | all runs | ratio to runbook | CPU time | memory |",
+            "| workload | delay | tool | median | all runs | runbook / tool | CPU time | memory |",
             "|---|---|---|---|---|---|---|---|",
         ]
         first = None
@@ -131,14 +131,16 @@ class Bench:
         median = {key: statistics.median(getattr(call, key) for call in row.calls) for key in ("seconds", "cpu_seconds", "memory")}
         ratio = ""
         if row is not first and not first.problem:
-            ratio = f"{median['seconds'] / statistics.median(call.seconds for call in first.calls):.2f}"
+            ratio = f"{statistics.median(call.seconds for call in first.calls) / median['seconds']:.2f}"
         every = " ".join(f"{call.seconds:.2f}" for call in row.calls)
         cells += [f"{median['seconds']:.2f} s", every, ratio, f"{median['cpu_seconds']:.2f} s", f"{median['memory']:.0f} MiB"]
         return f"| {' | '.join(cells)} |"
 
 
-def run_benchmark(options, scenarios, versions):
-    """Runs the scenarios, removes the nodes, prints the results and returns the exit status."""
+def run_benchmark(options, prerequisites, scenarios, versions):
+    """Checks the prerequisites, runs the scenarios, removes the nodes, prints the results and returns the exit status."""
+    if status := subprocess.call([Path(__file__).with_name("require"), "ssh-keygen", *prerequisites]):
+        return status
     directory = Path(tempfile.mkdtemp(prefix="rb-"))  # Keep the path short, because it holds Unix sockets.
     nodes = Nodes(directory)
     bench = Bench(options, directory, nodes)

@@ -1,5 +1,6 @@
 """The benchmark scenarios, and the command line of each tool."""
 
+import fcntl
 import filecmp
 import json
 import os
@@ -52,12 +53,29 @@ def ansible(bench, hosts):
         yield Tool("Ansible with Mitogen", command, settings | {"ANSIBLE_STRATEGY": f"mitogen_{bench.options.strategy}"})
 
 
+def list_playbook_prerequisites(peers):
+    """Returns the arguments of benchmarks/require for a comparison with the tools that --peers names."""
+    names = ["docker", "ssh", RUNBOOK]
+    if "ansible" in peers or "mitogen" in peers:
+        names.append("ansible-playbook")
+    if "mitogen" in peers:
+        names.append("mitogen")
+    return names
+
+
 def select_playbook_tools(bench, names, installed):
-    """Returns runbook with play.yml, followed by the named tools. Exits if one of them is not installed."""
+    """Returns runbook with play.yml, followed by the named tools."""
     by_name = {tool.name: tool for tool in installed}
-    if missing := [name for name in names if name not in by_name]:
-        sys.exit(f"benchmarks: {missing[0]} is not installed; install it, or choose other tools with --peers")
-    return [runbook_tool(bench, "apply", "play.yml", "-i", "inventory.yml", "--yes"), *map(by_name.get, names)]
+    return [runbook_tool(bench, "apply", "play.yml", "-i", "inventory.yml", "--yes"), *(by_name[name] for name in names)]
+
+
+def prepare_launcher(launcher):
+    """Lets a launcher build its checkout, and waits for the startup cache, so that neither is measured."""
+    subprocess.run([launcher, "--version"], check=True, stdout=sys.stderr)
+    lock = Path(launcher).parent / "src/target/lock"
+    if lock.exists():
+        with open(lock) as file:
+            fcntl.flock(file, fcntl.LOCK_SH)
 
 
 def ssh(hosts, name, command):
