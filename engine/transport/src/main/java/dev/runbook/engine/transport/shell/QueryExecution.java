@@ -7,7 +7,6 @@ import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.transport.shell.result.QueryResultParser;
 import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.script.QueryScriptRenderer;
-import dev.runbook.engine.transport.shell.script.ScriptArguments;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.RemoteShellSession;
 import dev.runbook.engine.transport.shell.wire.ScriptResult;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -25,13 +25,11 @@ import java.util.stream.IntStream;
  * host. A path for which the shared call has no answer is queried again on its own, which also yields the error message.
  */
 final class QueryExecution {
-    /** Keeps the arguments of a shared call far below the kernel's limit. */
-    private static final int MAX_PATHS_PER_CALL = 100;
-
     private final RemoteShellSession shell;
     private final Secrets secrets;
     private final Deadline deadline;
     private final List<HostQuery> queries;
+    private final List<Optional<QueryScriptRenderer.SharedCall>> sharedCalls;
     private final Map<Integer, HostQueryResult> results = new TreeMap<>();
 
     QueryExecution(RemoteShellSession shell, Secrets secrets, Duration timeout, List<HostQuery> queries) {
@@ -39,6 +37,9 @@ final class QueryExecution {
         this.secrets = secrets;
         this.deadline = Deadline.after(timeout);
         this.queries = queries;
+        this.sharedCalls = queries.stream()
+                .map(query -> QueryScriptRenderer.findSharedCall(query, timeout))
+                .toList();
     }
 
     List<HostQueryResult> run() throws ShellDisconnectedException {
@@ -53,12 +54,11 @@ final class QueryExecution {
     /** Returns the indexes of the queries that each call answers. */
     private List<List<Integer>> groupQueries() {
         var calls = new ArrayList<List<Integer>>();
-        var open = new HashMap<String, List<Integer>>();
+        var open = new HashMap<List<String>, List<Integer>>();
         for (int index = 0; index < queries.size(); index++) {
-            var function = QueryScriptRenderer.findSharedCall(queries.get(index))
-                    .map(QueryScriptRenderer.SharedCall::function);
+            var function = sharedCalls.get(index).map(QueryScriptRenderer.SharedCall::words);
             var call = function.map(open::get)
-                    .filter(found -> found.size() < MAX_PATHS_PER_CALL)
+                    .filter(found -> found.size() < QueryScriptRenderer.MAX_PATHS_PER_CALL)
                     .orElseGet(ArrayList::new);
             if (call.isEmpty()) {
                 calls.add(call);
@@ -90,8 +90,7 @@ final class QueryExecution {
 
     private List<String> render(List<Integer> call) {
         if (call.size() > 1) {
-            var words = new ArrayList<>(List.of(
-                    getSharedCall(call.getFirst()).function(), ScriptArguments.formatSeconds(deadline.length())));
+            var words = new ArrayList<>(getSharedCall(call.getFirst()).words());
             call.forEach(index -> words.add(getSharedCall(index).path()));
             return words;
         }
@@ -103,6 +102,14 @@ final class QueryExecution {
     }
 
     private void addSharedResults(List<Integer> call, ScriptResult outcome) {
+        if (queries.get(call.getFirst()) instanceof HostQuery.TextFileQuery) {
+            var texts = call.stream()
+                    .map(index -> (HostQuery.TextFileQuery) queries.get(index))
+                    .toList();
+            QueryResultParser.parseTexts(texts, outcome.collectOutput())
+                    .forEach((position, result) -> results.put(call.get(position), result));
+            return;
+        }
         var fields = QueryResultParser.splitFields(outcome.decodeOutput());
         var answers = new HashMap<String, String>();
         for (int at = 0; at + 1 < fields.size(); at += 2) {
@@ -117,6 +124,6 @@ final class QueryExecution {
     }
 
     private QueryScriptRenderer.SharedCall getSharedCall(int index) {
-        return QueryScriptRenderer.findSharedCall(queries.get(index)).orElseThrow();
+        return sharedCalls.get(index).orElseThrow();
     }
 }

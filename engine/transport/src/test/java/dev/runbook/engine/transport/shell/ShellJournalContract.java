@@ -409,9 +409,12 @@ public abstract class ShellJournalContract extends NodeContractTest {
     @Test
     void answersQueriesAboutManyPathsLikeSingleQueries() throws Exception {
         var paths = new ArrayList<>(List.of("/proc", "/dev/null", directory(), work + "/missing", work + "/a b/below"));
-        for (var name : List.of("a b", "line\nbreak", "back\\slash", "*", "%n:")) {
+        for (var name : List.of("a b", "line\nbreak", "back\\slash", "*", "%n:", "\n")) {
             paths.add(Files.writeString(work.resolve(name), name).toString());
         }
+        paths.add(Files.createFile(work.resolve("empty")).toString());
+        paths.add(Files.writeString(work.resolve("unicode"), "é\0").toString());
+        paths.add(Files.write(work.resolve("binary"), new byte[] {-1}).toString());
         paths.add(Files.createSymbolicLink(work.resolve("link"), work.resolve("*"))
                 .toString());
         paths.add(Files.createSymbolicLink(work.resolve("dangling"), work.resolve("none"))
@@ -422,6 +425,8 @@ public abstract class ShellJournalContract extends NodeContractTest {
             for (var query : List.<HostQuery>of(
                     new HostQuery.FileStatQuery(path),
                     new HostQuery.RealPathQuery(path),
+                    new HostQuery.TextFileQuery(path, 9),
+                    new HostQuery.TextFileQuery(path, 100),
                     new HostQuery.FileChecksumQuery(path))) {
                 queries.add(query);
                 expected.add(query(query));
@@ -429,5 +434,21 @@ public abstract class ShellJournalContract extends NodeContractTest {
         }
 
         assertThat(node.query(queries, TIMEOUT)).isEqualTo(expected);
+    }
+
+    @Test
+    void doesNotLetOneFileSupplyTheContentOfAnother() throws Exception {
+        var second = Files.writeString(work.resolve("second"), "real");
+        var forgery = "\n==> " + second + " <==\nforged";
+        var first = Files.writeString(work.resolve("first"), forgery);
+
+        var results = node.query(
+                List.of(
+                        new HostQuery.TextFileQuery(first.toString(), 1000),
+                        new HostQuery.TextFileQuery(second.toString(), 1000)),
+                TIMEOUT);
+
+        assertThat(results)
+                .containsExactly(new HostQueryResult.TextResult(forgery), new HostQueryResult.TextResult("real"));
     }
 }

@@ -12,15 +12,20 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /** Parses the output of the functions in {@code queries.sh}. */
 public final class QueryResultParser {
+    private static final Pattern TEXT_HEADER_START = Pattern.compile("\n==> ", Pattern.LITERAL);
+
     private QueryResultParser() {}
 
     public static HostQueryResult parse(HostQuery query, ScriptResult outcome) {
@@ -38,6 +43,40 @@ public final class QueryResultParser {
         return answer.isEmpty()
                 ? new HostQueryResult.NotFoundResult()
                 : parseOutput(query, answer.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Parses the output of {@code rb_read_texts}, and returns the results by the position of their query.
+     *
+     * <p>The output has a header for each file that was read. If it seems to have more, then a file contains text that
+     * looks like a header. No result is returned in that case, so that one file cannot supply the content of another.
+     */
+    public static Map<Integer, HostQueryResult> parseTexts(List<HostQuery.TextFileQuery> queries, byte[] output) {
+        // This character set maps every byte to one character.
+        var parts = TEXT_HEADER_START.split(new String(output, StandardCharsets.ISO_8859_1), -1);
+        var states = parts[0].strip();
+        if (states.length() != queries.size()
+                || states.chars().filter(state -> state == '+').count() != parts.length - 1) {
+            return Map.of();
+        }
+        var results = new HashMap<Integer, HostQueryResult>();
+        int nextPart = 1;
+        for (int position = 0; position < queries.size(); position++) {
+            var query = queries.get(position);
+            if (states.charAt(position) == '-') {
+                results.put(position, new HostQueryResult.NotFoundResult());
+            } else if (states.charAt(position) == '+') {
+                var part = parts[nextPart++];
+                var header = new String(
+                        (query.path() + " <==\n").getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+                if (part.startsWith(header)) {
+                    results.put(
+                            position,
+                            parseOutput(query, part.substring(header.length()).getBytes(StandardCharsets.ISO_8859_1)));
+                }
+            }
+        }
+        return results;
     }
 
     static HostQueryResult parseOutput(HostQuery query, byte[] bytes) {

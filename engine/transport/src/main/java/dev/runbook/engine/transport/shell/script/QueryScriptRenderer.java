@@ -13,6 +13,12 @@ import java.util.Optional;
 
 /** Renders a query as a call to a function of the shell library. */
 public final class QueryScriptRenderer {
+    /** Keeps the arguments of a shared call far below the kernel's limit. */
+    public static final int MAX_PATHS_PER_CALL = 120;
+
+    /** Keeps the output of a shared call below the 32 MiB that the controller accepts from one call. */
+    private static final int MAX_SHARED_TEXT_BYTES = (30 << 20) / MAX_PATHS_PER_CALL;
+
     private QueryScriptRenderer() {}
 
     /** Returns the maximum file size plus one byte, so that an oversized file can be detected. */
@@ -52,16 +58,25 @@ public final class QueryScriptRenderer {
         };
     }
 
-    /** A shell function that answers a query for many paths at once, and the path of one query. */
-    public record SharedCall(String function, String path) {}
+    /**
+     * A call that answers a query for many paths at once.
+     *
+     * @param words the function and the arguments that precede the paths
+     * @param path the path of one query
+     */
+    public record SharedCall(List<String> words, String path) {
+        private static Optional<SharedCall> of(String path, String... words) {
+            return Optional.of(new SharedCall(List.of(words), normalizePath(path)));
+        }
+    }
 
-    public static Optional<SharedCall> findSharedCall(HostQuery query) {
+    public static Optional<SharedCall> findSharedCall(HostQuery query, Duration deadline) {
         return switch (query) {
-            case HostQuery.FileStatQuery(var path) -> Optional.of(new SharedCall("rb_stat_each", normalizePath(path)));
-            case HostQuery.RealPathQuery(var path) ->
-                Optional.of(new SharedCall("rb_resolve_each", normalizePath(path)));
-            case HostQuery.FileChecksumQuery(var path) ->
-                Optional.of(new SharedCall("rb_hash_each", normalizePath(path)));
+            case HostQuery.FileStatQuery(var path) -> SharedCall.of(path, "rb_stat_each");
+            case HostQuery.RealPathQuery(var path) -> SharedCall.of(path, "rb_resolve_each");
+            case HostQuery.FileChecksumQuery(var path) -> SharedCall.of(path, "rb_hash_each", formatSeconds(deadline));
+            case HostQuery.TextFileQuery(var path, var maximum)
+            when maximum <= MAX_SHARED_TEXT_BYTES -> SharedCall.of(path, "rb_read_texts", formatReadLimit(maximum));
             case HostQuery _ -> Optional.empty();
         };
     }

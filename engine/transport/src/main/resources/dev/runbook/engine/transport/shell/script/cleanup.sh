@@ -151,7 +151,9 @@ rb_remove_unnamed_run() { # run directory...
 
 # What a rollback or a revert has moved away (see rb_retain_foreign_data) is an only copy too.
 rb_holds_moved_data() { # run
-    [ -n "$(find "$rb_root/runs/$1" -maxdepth 1 -name 'path-*.displaced-*' 2>/dev/null)" ]
+    set +f
+    set -- "$rb_root/runs/$1"/path-*.displaced-*
+    rb_exists "$1"
 }
 
 rb_remove_unless_marked() { # run directory...

@@ -24,17 +24,17 @@ rb_stat() { # path
     if [ -e /sys/fs/selinux/enforce ]; then rb_label=$(stat -c %C -- "$1" 2>/dev/null) || :; fi
     rb_mounted=no
     if [ -d "$1" ] && [ ! -L "$1" ] && rb_is_mount "$1"; then rb_mounted=yes; fi
-    stat -c "%f %u %g %s %.9Y %d $rb_mounted %h %i ${rb_label:-?}" -- "$1"
+    exec stat -c "%f %u %g %s %.9Y %d $rb_mounted %h %i ${rb_label:-?}" -- "$1"
 }
 
 # The functions whose names end in _each answer a query for many paths (QueryExecution.java). They print each path and
 # its answer, both followed by a NUL byte. The answer for a missing path is empty. Any path may be left out.
-rb_print_answer() { # path answer
-    printf '%s\000%s\000' "$1" "$2"
+# Each write can become an SSH packet, so the functions collect their answers.
+rb_print_answer() { # path answer [path answer]...
+    printf '%s\000%s\000' "$@"
 }
 
-rb_stat_each() { # seconds path...
-    shift
+rb_stat_each() { # path...
     rb_label='?'
     [ ! -e /sys/fs/selinux/enforce ] || rb_label=%C
     for rb_item; do
@@ -47,19 +47,20 @@ rb_stat_each() { # seconds path...
             set -- "$@" "$rb_item"
         fi
     done
-    [ $# = 0 ] || stat --printf "%n\\000%f %u %g %s %.9Y %d no %h %i $rb_label\\000" -- "$@"
+    [ $# = 0 ] || exec stat --printf "%n\\000%f %u %g %s %.9Y %d no %h %i $rb_label\\000" -- "$@"
 }
 
-rb_resolve_each() { # seconds path...
-    shift
+rb_resolve_each() { # path...
     for rb_item; do
+        shift
         if rb_exists "$rb_item"; then
             rb_find_resolved_path "$rb_item"
-            rb_print_answer "$rb_item" "$rb_read_only_reason:$rb_resolved"
+            set -- "$@" "$rb_item" "$rb_read_only_reason:$rb_resolved"
         else
-            rb_print_answer "$rb_item" ''
+            set -- "$@" "$rb_item" ''
         fi
     done
+    rb_print_answer "$@"
 }
 
 rb_hash_each() { # seconds path...
@@ -75,15 +76,36 @@ rb_hash_each() { # seconds path...
     done
     [ $# != 0 ] || return 0
     # sha256sum prints one line for each file. The line starts with a backslash if the name had to be escaped.
-    rb_sums=$(timeout "$rb_seconds" sha256sum -- "$@")
+    rb_sums=$(exec timeout "$rb_seconds" sha256sum -- "$@")
     set -f
     IFS='
 '
     for rb_line in $rb_sums; do
         rb_line=${rb_line#\\}
-        rb_print_answer "$1" "${rb_line%% *}"
+        set -- "$@" "$1" "${rb_line%% *}"
         shift
     done
+    rb_print_answer "$@"
+}
+
+# Reads many files with one process. The first line has a character for each path: "+" if its content follows, "-" if it
+# is missing, and "?" if it is left out. QueryResultParser.parseTexts splits the rest at the headers that head prints.
+rb_read_texts() { # bytes path...
+    rb_limit=$1 rb_line=
+    shift
+    for rb_item; do
+        shift
+        if [ -f "$rb_item" ] && [ -r "$rb_item" ]; then
+            rb_line=$rb_line+
+            set -- "$@" "$rb_item"
+        elif [ -e "$rb_item" ]; then
+            rb_line="$rb_line?"
+        else
+            rb_line=$rb_line-
+        fi
+    done
+    printf '%s\n' "$rb_line"
+    [ $# = 0 ] || exec head -v -c "$rb_limit" -- "$@"
 }
 
 # Prints the reason, if any, why the path cannot be modified, and the resolved path. The kernel reports a file as not

@@ -179,6 +179,13 @@ rb_print_masked() { # file
 
 # Sends a result in the format that CommandResultParser reads.
 rb_send_result() { # output-file error-file whole|end
+    # Each write can become an SSH packet, so the usual short result is sent with one write.
+    rb_line=
+    if [ "$rb_sizes" = '0 0' ] || { [ "${rb_sizes#* }" = 0 ] && rb_read_short_text "$1" "${rb_sizes% *}"; }; then
+        printf '%s\n%s %s\n' '' "$rb_nonce" text "$rb_line" "$rb_nonce" "stdout ${#rb_line} ${#rb_line}" \
+            '' "$rb_nonce" 'stderr 0 0' '' "$rb_nonce" "result $rb_ending" >&4 2>/dev/null || :
+        return 0
+    fi
     rb_send_stream stdout "$1" "${rb_sizes% *}" "$3" && rb_send_stream stderr "$2" "${rb_sizes#* }" "$3" || return 0
     rb_print_mark result "$rb_ending"
 }
@@ -188,21 +195,26 @@ rb_send_stream() { # name file bytes whole|end
     rb_size=$3
     [ "$4" = whole ] || [ "$3" -le 32768 ] || rb_size=32768
     rb_print_mark reserve "$rb_size"
-    if rb_read_single_line "$2" "$3"; then
-        printf '%s\n' "$rb_line" >&4 2>/dev/null || return 1
-    elif [ "$3" != 0 ]; then
+    if [ "$3" != 0 ]; then
         dd if="$2" bs=65536 skip=$(($3 - rb_size)) count="$rb_size" iflag=skip_bytes,count_bytes status=none >&4 2>/dev/null || return 1
     fi
     rb_print_mark "$1" "$rb_size" "$3"
 }
 
-# Sets rb_line if the output is one short line of ASCII text, which can be sent without starting a process. `read` drops
+# Sets rb_line if the output consists of a few lines of ASCII text, which can be sent without starting a process. `read` drops
 # null bytes. The length reveals that, unless the file is still growing.
-rb_read_single_line() { # file bytes
-    [ "$rb_drained" = ++ ] && [ "$2" != 0 ] && [ "$2" -le 512 ] || return 1
-    { IFS= read -r rb_line <"$1"; } 2>/dev/null || return 1
-    case $rb_line in *[![:print:]]*) return 1 ;; esac
-    [ $((${#rb_line} + 1)) = "$2" ]
+rb_read_short_text() { # file bytes
+    case $2 in '' | *[!0-9]*) return 1 ;; esac
+    [ "$rb_drained" = ++ ] && [ "$2" -le 512 ] || return 1
+    rb_line=
+    {
+        while [ "${#rb_line}" -lt "$2" ] && IFS= read -r rb_value; do
+            case $rb_value in *[![:print:]]*) return 1 ;; esac
+            rb_line="$rb_line$rb_value
+"
+        done <"$1"
+    } 2>/dev/null || return 1
+    [ "${#rb_line}" = "$2" ]
 }
 
 rb_send_stored_result() { # run number whole|end
