@@ -21,12 +21,19 @@ import dev.runbook.engine.transport.ssh.SshSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import javax.crypto.Cipher;
+import javax.crypto.KeyAgreement;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The workload from which the JVM records the startup cache ({@code -XX:AOTCacheOutput}). It runs during a build or an
@@ -72,15 +79,16 @@ public final class StartupTraining {
 
     private StartupTraining() {}
 
-    public static void main(String[] arguments) throws IOException, UsageException {
+    public static void main(String[] arguments) throws GeneralSecurityException, IOException, UsageException {
         try (var logs = TemporaryDirectory.create(Terminal::printWarningAtExit)) {
             DiagnosticLog.enable(logs.path(), /* printsToStandardError= */ false, "training");
             train();
         }
     }
 
-    private static void train() throws IOException, UsageException {
+    private static void train() throws GeneralSecurityException, IOException, UsageException {
         loadListedClasses();
+        runSshAlgorithms();
         requireSuccess(Main.executeCommandLine("demo", "--simulate"));
         // The name "simulated" could be a file of another user in the working directory.
         var simulated = ShippedFileLocator.installationDirectory().resolve("inventory/simulated.yml");
@@ -107,6 +115,36 @@ public final class StartupTraining {
                 // startup-classes.txt may name a class that this platform or library version lacks.
                 System.err.println("not cached: " + e);
             }
+        }
+    }
+
+    /**
+     * Runs the usual algorithms of an SSH connection, so that the JVM later compiles them as soon as they are loaded.
+     * Otherwise, the threads of all hosts interpret them at the same time, and leave little CPU time for the compiler.
+     */
+    private static void runSshAlgorithms() throws GeneralSecurityException {
+        for (int connection = 0; connection < 4; connection++) {
+            var exchangeKeys = KeyPairGenerator.getInstance("X25519").generateKeyPair();
+            var agreement = KeyAgreement.getInstance("X25519");
+            agreement.init(exchangeKeys.getPrivate());
+            agreement.doPhase(exchangeKeys.getPublic(), true);
+            var secret = agreement.generateSecret();
+
+            var hostKeys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+            var signer = Signature.getInstance("Ed25519");
+            signer.initSign(hostKeys.getPrivate());
+            signer.update(secret);
+            var signature = signer.sign();
+            signer.initVerify(hostKeys.getPublic());
+            signer.update(secret);
+            var _ = signer.verify(signature);
+
+            var cipher = Cipher.getInstance("AES/GCM/NoPadding");
+            cipher.init(
+                    Cipher.ENCRYPT_MODE,
+                    new SecretKeySpec(secret, 0, 16, "AES"),
+                    new GCMParameterSpec(128, secret, 16, 12));
+            var _ = cipher.doFinal(new byte[32 * 1024]);
         }
     }
 

@@ -87,6 +87,9 @@ public record StepExecutionRole(String name) {
 
     /** Returns an unmodifiable copy of the roles in a fixed order, so that equal plans serialize identically. */
     public static Set<StepExecutionRole> copyOf(Collection<StepExecutionRole> roles) {
+        if (roles.size() <= 1) {
+            return Set.copyOf(roles);
+        }
         var ordered = new LinkedHashSet<>(STORED_FIRST);
         roles.stream().sorted(Comparator.comparing(StepExecutionRole::name)).forEach(ordered::add);
         STORED_LAST.forEach(ordered::addLast);

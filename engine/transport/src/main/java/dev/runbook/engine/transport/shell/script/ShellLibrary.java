@@ -80,12 +80,13 @@ public final class ShellLibrary {
                 .collect(Collectors.joining("\n")));
     }
 
-    /** Reads a script without its comment lines, which are a quarter of its size. Directives for ShellCheck stay. */
+    /** Reads a script without its comment lines and indentation, which are a third of its size. Directives for ShellCheck stay. */
     private static String loadScript(String name) {
         return ShellScript.of(ShellLibrary.class, name)
                 .readText()
                 .lines()
-                .filter(line -> !line.stripLeading().startsWith("#") || line.contains("# shellcheck "))
+                .map(String::stripLeading)
+                .filter(line -> !line.startsWith("#") || line.contains("# shellcheck "))
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 }

@@ -90,8 +90,7 @@ rb_append_record() { # text
 }
 
 rb_append_with_epoch() { # epoch text
-    printf '%s\n' "$1 $2" |
-        dd of="$rb_run/journal" bs=256 count=1 seek="$rb_position" conv=notrunc,sync,fsync status=none
+    rb_run_with_line "$1 $2" dd of="$rb_run/journal" bs=256 count=1 seek="$rb_position" conv=notrunc,sync,fsync status=none
 }
 
 rb_is_cancelled() {

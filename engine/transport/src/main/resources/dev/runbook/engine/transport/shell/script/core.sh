@@ -95,6 +95,20 @@ rb_has_command() {
     command -v "$1" >/dev/null 2>&1
 }
 
+# Runs a command with one line as its input. A here-document saves a process, but some shells store it in a file, which
+# would fail on a full disk.
+rb_run_with_line() { # line command...
+    rb_input_line=$1
+    shift
+    if [ -n "${rb_pipes_here_documents:-}" ]; then
+        "$@" <<END
+$rb_input_line
+END
+    else
+        printf '%s\n' "$rb_input_line" | "$@"
+    fi
+}
+
 # Wraps the sync binary. The Rust coreutils sync the named files only with -d. Without -d, they wait for all pending
 # writes on the system and report no errors. With GNU coreutils, -d would leave a renamed file unsynced on some older
 # kernels.

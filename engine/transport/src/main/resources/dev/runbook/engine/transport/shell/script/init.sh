@@ -31,4 +31,8 @@ rb_no_copy=unknown
 rb_resets_signals=unknown
 rb_datasync=
 case $(exec sync --version 2>/dev/null) in *uutils*) rb_datasync=-d ;; esac
+rb_pipes_here_documents=
+{ [ ! -p /proc/self/fd/0 ] || rb_pipes_here_documents=yes; } 2>/dev/null <<END || :
+probe
+END
 rb_print_mark prepared
