@@ -23,7 +23,7 @@ END
 cat >/etc/systemd/system/kube-apiserver.service <<END
 [Service]
 Restart=on-failure
-Environment=GOGC=300
+Environment=GOGC=300 GOMAXPROCS=1
 ExecStart=/usr/local/bin/kube-apiserver --advertise-address=$address --authorization-mode=RBAC \
     --etcd-servers=https://127.0.0.1:2379 --etcd-cafile=/etc/etcd/pki/ca.crt \
     --etcd-certfile=/etc/etcd/pki/healthcheck-client.crt --etcd-keyfile=/etc/etcd/pki/healthcheck-client.key \

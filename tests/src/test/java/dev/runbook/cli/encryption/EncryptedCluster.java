@@ -93,7 +93,7 @@ final class EncryptedCluster implements AutoCloseable {
                 [Service]
                 TimeoutStopSec=1
                 Restart=on-failure
-                Environment=GOGC=400
+                Environment=GOGC=400 GOMAXPROCS=1
                 ExecStart=/usr/local/bin/kube-apiserver --advertise-address=%s --encryption-provider-config=%s \\
                   --etcd-servers=https://127.0.0.1:2379 --etcd-prefix=/prod --etcd-cafile=/etc/etcd/pki/ca.crt \\
                   --etcd-certfile=/etc/etcd/pki/healthcheck-client.crt --etcd-keyfile=/etc/etcd/pki/healthcheck-client.key \\

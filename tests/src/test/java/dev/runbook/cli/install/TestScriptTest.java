@@ -26,7 +26,8 @@ class TestScriptTest {
     void createCheckout() throws IOException {
         write("test", Files.readString(CliRunner.home().resolve("test")));
         write("src/dist/build-tools.sh", "require_build_tools() { :; }");
-        for (var installer : List.of("bin/apt-get", "fleet/setup", "fleet/etcd", "fleet/sshd", "fleet/ansible")) {
+        for (var installer : List.of(
+                "bin/apt-get", "fleet/setup", "fleet/etcd", "fleet/sshd", "fleet/ansible", "fleet/images/build")) {
             writeScript(installer, ":");
         }
         writeScript("mvnw", PASSING_MAVEN);
