@@ -44,7 +44,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * -Dcrash.points=every}, every recovery is tried at every event.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
+@ResourceLock(ControlPlanes.SECOND_NO_FLEET)
 class StageCrashTest extends LocalShellsTestBase implements RecoveryListener {
     private static final List<String> HOSTS = List.of("a", "b");
 

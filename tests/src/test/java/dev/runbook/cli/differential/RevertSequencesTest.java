@@ -39,7 +39,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * properties {@code seed} (the first seed) and {@code sequences} select the sequences.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
+@ResourceLock(ControlPlanes.SECOND_NO_FLEET)
 class RevertSequencesTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
     private static final int SEQUENCES = Integer.getInteger("sequences", 8);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * sequence and print its history, pass its seed and {@code -Dsequences=1}.
  */
 @Tag("slow")
-@ResourceLock(ControlPlanes.NO_FLEET)
+@ResourceLock(ControlPlanes.SECOND_NO_FLEET)
 class RollbackWithNeighboursTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
     private static final int SEQUENCES = Integer.getInteger("sequences", 120);

@@ -29,7 +29,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the example CI jobs from docs/how-to/use-in-ci.md line by line in a temporary checkout. */
-@ResourceLock(ControlPlanes.NO_FLEET)
+@ResourceLock(ControlPlanes.SECOND_NO_FLEET)
 @SuppressWarnings("NullAway.Init") // set before every test
 @Tag("slow")
 class CiDocTest {

@@ -26,6 +26,12 @@ public final class ControlPlanes {
      */
     public static final String NO_FLEET = "none";
 
+    /**
+     * A second queue for the longest classes that need no test cluster. A single queue would outlast the tests on
+     * clusters, and leave a CPU core idle.
+     */
+    public static final String SECOND_NO_FLEET = "second-none";
+
     private static final Map<DebianSuite, ControlPlane> EXTERNAL = new EnumMap<>(DebianSuite.class);
     private static final Object SECOND_LOCK = new Object();
     private static Optional<ControlPlane> second = Optional.empty();
