@@ -59,7 +59,7 @@ class RestoreExternalTest {
         var members = ControlPlanes.external(DebianSuite.BOOKWORM);
         members.awaitHealthy();
         var fleet = members.fleet();
-        var program = new CliRunner(directory.resolve("state"));
+        var program = CliRunner.resident(directory.resolve("state"));
         Function<Path, CliResult> backUp = knownHosts -> program.run(
                 "apply",
                 "backup",
@@ -84,7 +84,7 @@ class RestoreExternalTest {
 
     private void assertRestoresAndReverts(DebianSuite suite, LoginAccount login) {
         var members = ControlPlanes.external(suite);
-        var program = new CliRunner(directory.resolve("state"));
+        var program = CliRunner.resident(directory.resolve("state"));
         members.awaitHealthy();
         var before = members.writeUniqueObject("before");
         var snapshot = members.backUp(program, directory.resolve("backup.db"), login);

@@ -122,8 +122,16 @@ class ExternalPluginTest {
     }
 
     private String run(int status, String script) throws Exception {
+        // These commands end before the optimizing compiler pays off.
         var environment = Map.of(
-                "JAR", JAR.toString(), "RUNBOOK_STATE", directory + "/state", "XDG_DATA_HOME", directory + "/data");
+                "RUNBOOK_JAVA_OPTIONS",
+                "-XX:TieredStopAtLevel=1",
+                "JAR",
+                JAR.toString(),
+                "RUNBOOK_STATE",
+                directory + "/state",
+                "XDG_DATA_HOME",
+                directory + "/data");
         var result = StubArchive.run(directory, environment, "sh", "-c", "PATH=$PWD/bin:$PATH; " + script);
         assertThat(result.status()).as(script + "\n" + result.output()).isEqualTo(status);
         return result.output();

@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -24,6 +26,11 @@ import java.util.stream.Stream;
  */
 public final class SecretScan implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    /** Most processes are older than the scan, so the run under test has not started them. They are read less often. */
+    private static final int ROUNDS_PER_FULL_SCAN = 25;
+
+    private final Set<String> olderProcesses = new HashSet<>(listProcesses());
 
     private final List<String> secrets;
     private final ConcurrentSkipListSet<String> leakLocations = new ConcurrentSkipListSet<>();
@@ -45,9 +52,14 @@ public final class SecretScan implements AutoCloseable {
         var files = new HashMap<String, RandomAccessFile>();
         var buffer = new byte[8192];
         try {
-            while (!Thread.currentThread().isInterrupted()) {
+            for (int round = 0; !Thread.currentThread().isInterrupted(); round++) {
+                boolean isFull = round % ROUNDS_PER_FULL_SCAN == 0;
                 openNewProcesses(files);
-                files.entrySet().removeIf(process -> !scanArguments(process.getKey(), process.getValue(), buffer));
+                files.entrySet()
+                        .removeIf(process -> (isFull || !olderProcesses.contains(process.getKey()))
+                                && !scanArguments(process.getKey(), process.getValue(), buffer));
+                // A new process may get the ID of one that has exited.
+                olderProcesses.retainAll(files.keySet());
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
         } finally {
@@ -55,9 +67,15 @@ public final class SecretScan implements AutoCloseable {
         }
     }
 
+    private static List<String> listProcesses() {
+        return Stream.of(Objects.requireNonNull(new File("/proc").list(), "cannot list /proc"))
+                .filter(name -> Character.isDigit(name.charAt(0)))
+                .toList();
+    }
+
     private static void openNewProcesses(Map<String, RandomAccessFile> files) {
-        for (var name : Objects.requireNonNull(new File("/proc").list(), "cannot list /proc")) {
-            if (Character.isDigit(name.charAt(0)) && !files.containsKey(name)) {
+        for (var name : listProcesses()) {
+            if (!files.containsKey(name)) {
                 try {
                     files.put(name, new RandomAccessFile("/proc/" + name + "/cmdline", "r"));
                 } catch (FileNotFoundException ended) {
