@@ -341,6 +341,7 @@ class DisruptionExternalTest {
     }
 
     @Test
+    @Tag("thorough")
     void finishesRestoreWhoseTerminalIsClosed() throws IOException, InterruptedException {
         closeTerminalAtRandomMoment();
     }

@@ -44,7 +44,19 @@ public class FaultsExternalTest {
     }
 
     public static Stream<InjectedFault> everyFault() {
-        return Stream.concat(Stream.of(corruptDatabaseFault()), moreFaults());
+        return Stream.concat(Stream.of(corruptDatabaseFault(), editedConfigurationFault()), moreFaults());
+    }
+
+    private static InjectedFault editedConfigurationFault() {
+        return InjectedFault.inStep(
+                        "an operator edits the configuration",
+                        "etcd1",
+                        EDIT,
+                        "cp -p /etc/default/etcd /root/ && echo '# mine' >>/etc/default/etcd",
+                        EDIT,
+                        "has changed since the plan was created")
+                .withRepairScript(
+                        "tail -n 1 /etc/default/etcd | grep -qx '# mine'; cp -p /root/etcd /etc/default/etcd");
     }
 
     private static InjectedFault corruptDatabaseFault() {
@@ -86,15 +98,6 @@ public class FaultsExternalTest {
                             """)
                         .withRepairScript("mv /usr/bin/etcdutl.real /usr/bin/etcdutl"),
                 InjectedFault.inStep(
-                                "an operator edits the configuration",
-                                "etcd1",
-                                EDIT,
-                                "cp -p /etc/default/etcd /root/ && echo '# mine' >>/etc/default/etcd",
-                                EDIT,
-                                "has changed since the plan was created")
-                        .withRepairScript(
-                                "tail -n 1 /etc/default/etcd | grep -qx '# mine'; cp -p /root/etcd /etc/default/etcd"),
-                InjectedFault.inStep(
                                 "a byte of a restored value is wrong",
                                 // Inject the fault on the host that compares all members, so that no other host can
                                 // report the mismatch first.
@@ -110,6 +113,11 @@ public class FaultsExternalTest {
     @Tag("smoke")
     void rollsBackRestoreWhenMemberFailsToStart(@TempDir Path directory) {
         harness.assertFailsAndRollsBack(corruptDatabaseFault(), directory);
+    }
+
+    @Test
+    void rollsBackRestoreAndKeepsEditOfOperator(@TempDir Path directory) {
+        harness.assertFailsAndRollsBack(editedConfigurationFault(), directory);
     }
 
     @Test

@@ -21,8 +21,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests a failure in each restore step during the API downtime of a kubeadm cluster. {@link RestoreStackedTest} covers
- * a failed verification.
+ * a failed verification. The full suite has the cheaper counterparts under systemd, {@link FaultsExternalTest} and
+ * {@link CrashExternalTest}.
  */
+@Tag("thorough")
 @Tag("fleet")
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
@@ -107,7 +109,6 @@ public class FaultsStackedTest {
 
     @ParameterizedTest
     @MethodSource("faultsWhileStopping")
-    @Tag("thorough")
     void rollsBackEveryHostWhenComponentCannotBeStopped(InjectedFault fault, @TempDir Path directory) {
         harness.assertFailsAndRollsBack(fault, directory);
     }
@@ -119,7 +120,6 @@ public class FaultsStackedTest {
     }
 
     @Test
-    @Tag("thorough")
     void rollsBackEveryHostWhenDataCannotBeSwitched(@TempDir Path directory) {
         harness.assertFailsAndRollsBack(takenPathForOldData("cp2", "/var/lib/etcd"), directory);
     }

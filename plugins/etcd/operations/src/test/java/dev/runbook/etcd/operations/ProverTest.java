@@ -13,8 +13,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that the shipped runbooks satisfy the invariants in every failure scenario. */
 @Tag("slow")
@@ -22,13 +20,26 @@ class ProverTest {
     @TempDir
     private Path directory;
 
-    /** {@code CiDocTest} proves the restore of a stacked cluster, with the command line. */
-    @ParameterizedTest
-    @CsvSource({"restore.yml, external", "backup.yml, stacked"})
-    void satisfiesInvariantsForBundledRunbooks(String runbook, String layout) throws IOException {
-        var plans =
-                new SamplePlans(directory, layout.equals("external") ? SampleFacts.external() : SampleFacts.stacked());
-        var input = runbook.equals("backup.yml") ? "to=" + directory.resolve("backup.db") : plans.snapshotInput();
+    @Test
+    void satisfiesInvariantsForBackup() throws IOException {
+        assertInvariantsHold(
+                new SamplePlans(directory, SampleFacts.stacked()),
+                "backup.yml",
+                "to=" + directory.resolve("backup.db"));
+    }
+
+    /**
+     * In the full suite, {@code CiDocTest} proves the restore of a stacked cluster, and the tests of the package {@code
+     * restore} inject faults and crashes into this one.
+     */
+    @Test
+    @Tag("thorough")
+    void satisfiesInvariantsForRestoreOfExternalCluster() throws IOException {
+        var plans = new SamplePlans(directory, SampleFacts.external());
+        assertInvariantsHold(plans, "restore.yml", plans.snapshotInput());
+    }
+
+    private static void assertInvariantsHold(SamplePlans plans, String runbook, String input) throws IOException {
         var proof = prove(SamplePlans.requirePlan(plans.planBundled(runbook, input)));
 
         assertThat(proof.groupFailuresByCause().keySet())

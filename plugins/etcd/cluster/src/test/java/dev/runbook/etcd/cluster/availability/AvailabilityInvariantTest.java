@@ -132,6 +132,7 @@ class AvailabilityInvariantTest {
 
     @Test
     @Tag("slow")
+    @Tag("thorough")
     void keepsClusterAvailableDuringRollingUnitRestart() throws IOException {
         assertInvariantsHold(plan(SampleFacts.external(), PATCH_ETCD + RESTART_UNIT + VERIFY));
     }

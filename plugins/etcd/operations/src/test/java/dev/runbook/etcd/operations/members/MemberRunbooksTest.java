@@ -33,12 +33,17 @@ class MemberRunbooksTest {
     private Path directory;
 
     @Test
-    void rejoinsMemberAfterDataLossInEveryScenario() throws Exception {
+    @Tag("thorough")
+    void rejoinsSystemdMemberAfterDataLossInEveryScenario() throws Exception {
         assertInvariantsHold(
                 directory,
                 MemberJoinScenario.LOST.applyToClusterFacts("etcd3", external()),
                 "rejoin.yml",
                 "member=etcd3");
+    }
+
+    @Test
+    void rejoinsMemberAfterDataLossInEveryScenario() throws Exception {
         assertInvariantsHold(
                 directory, MemberJoinScenario.LOST.applyToClusterFacts("cp3", stacked()), "rejoin.yml", "member=cp3");
     }
@@ -66,7 +71,9 @@ class MemberRunbooksTest {
                 .anyMatch(line -> line.startsWith("VIOLATION: "));
     }
 
+    /** Under systemd, a replacement has the same steps. */
     @Test
+    @Tag("thorough")
     void addsMemberSafelyInEveryScenario() throws Exception {
         assertInvariantsHold(
                 directory,
@@ -88,6 +95,11 @@ class MemberRunbooksTest {
     @Test
     void removesMemberSafelyInEveryScenario() throws Exception {
         assertInvariantsHold(directory, external(), "remove-member.yml", "member=etcd3");
+    }
+
+    @Test
+    @Tag("thorough")
+    void removesStackedMemberSafelyInEveryScenario() throws Exception {
         assertInvariantsHold(directory, stacked(), "remove-member.yml", "member=cp3");
     }
 

@@ -78,7 +78,7 @@ class FaultInjectionTest {
 
     /** If only the connection is lost, before or after the commit, the run continues normally. */
     @ParameterizedTest
-    @EnumSource(names = {"STACKED", "EXTERNAL", "FILES"})
+    @EnumSource(names = {"EXTERNAL", "FILES"})
     void continuesRunAfterReconnectingToHost(RestoreScenario setting) throws IOException {
         var plan = setting.plan(directory);
         var reference = ReferenceRun.of(setting, plan);
@@ -102,7 +102,7 @@ class FaultInjectionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"STACKED", "EXTERNAL", "FILES"})
+    @EnumSource(names = {"EXTERNAL", "FILES"})
     void reportsFirstFailureAsRootCause(RestoreScenario setting) throws IOException {
         var plan = setting.plan(directory);
         var counts = countActions(setting, plan);
@@ -186,7 +186,7 @@ class FaultInjectionTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"STACKED", "EXTERNAL", "FILES"})
+            names = {"EXTERNAL", "FILES"})
     @Tag("thorough")
     void reconnectsAndReportsFirstFailureInOtherRestoreVariants(RestoreScenario setting) throws IOException {
         continuesRunAfterReconnectingToHost(setting);

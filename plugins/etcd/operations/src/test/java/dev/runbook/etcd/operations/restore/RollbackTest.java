@@ -98,7 +98,7 @@ class RollbackTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"STACKED", "EXTERNAL", "FILES"})
+    @EnumSource(names = {"EXTERNAL", "FILES"})
     void finishesRollbackAfterUndoFailure(RestoreScenario setting) throws IOException {
         var plan = setting.plan(directory);
         var failing = plan.hosts().getFirst();
@@ -148,11 +148,11 @@ class RollbackTest {
         }
     }
 
-    /** Tests recovery from a failed undo action for all restore scenarios other than STACKED, EXTERNAL and FILES. */
+    /** Tests recovery from a failed undo action for all restore scenarios other than EXTERNAL and FILES. */
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"STACKED", "EXTERNAL", "FILES"})
+            names = {"EXTERNAL", "FILES"})
     @Tag("thorough")
     void finishesRollbackAfterUndoFailureInOtherRestoreVariants(RestoreScenario setting) throws IOException {
         finishesRollbackAfterUndoFailure(setting);

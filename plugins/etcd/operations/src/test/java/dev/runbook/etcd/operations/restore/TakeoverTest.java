@@ -45,7 +45,7 @@ class TakeoverTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"STACKED", "EXTERNAL", "FILES"})
+    @EnumSource(names = {"EXTERNAL", "FILES"})
     void takesOverAndResumes(RestoreScenario setting) throws IOException {
         var plan = setting.plan(directory);
         var reference = ReferenceRun.of(setting, plan);
@@ -78,13 +78,13 @@ class TakeoverTest {
     }
 
     /**
-     * Tests that a second controller can take over and resume a run, for all restore scenarios other than STACKED,
+     * Tests that a second controller can take over and resume a run, for all restore scenarios other than
      * EXTERNAL and FILES.
      */
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"STACKED", "EXTERNAL", "FILES"})
+            names = {"EXTERNAL", "FILES"})
     @Tag("thorough")
     void takesOverAndResumesRunsOfRemainingRestoreVariants(RestoreScenario setting) throws IOException {
         takesOverAndResumes(setting);
@@ -118,7 +118,7 @@ class TakeoverTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"STACKED", "EXTERNAL", "FILES"})
+    @EnumSource(names = {"EXTERNAL", "FILES"})
     void takesOverAndRollsBack(RestoreScenario setting) throws IOException {
         var plan = setting.plan(directory);
         var reference = ReferenceRun.of(setting, plan);
@@ -153,13 +153,13 @@ class TakeoverTest {
     }
 
     /**
-     * Tests that a second controller can take over and roll back a run, for all restore scenarios other than STACKED,
+     * Tests that a second controller can take over and roll back a run, for all restore scenarios other than
      * EXTERNAL and FILES.
      */
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"STACKED", "EXTERNAL", "FILES"})
+            names = {"EXTERNAL", "FILES"})
     @Tag("thorough")
     void takesOverAndRollsBackRunsOfRemainingRestoreVariants(RestoreScenario setting) throws IOException {
         takesOverAndRollsBack(setting);
