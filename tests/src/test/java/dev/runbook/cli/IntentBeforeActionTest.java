@@ -60,14 +60,15 @@ class IntentBeforeActionTest {
 
         for (int step = 0; step <= FILE_STEPS; step++) {
             // A hard link to the original does not change the target. A mode is set through a descriptor.
-            var name = step == 2 ? "/proc/self/fd/7" : "target-" + step;
+            var name = step == 2 ? "/proc/self/fd/7" : "(?<!/new/)target-" + step;
             var change = "^(?!link)(" + CHANGES + ")\\w*\\(.*" + name + "[\">]";
             var beforeChange = calls.subList(0, indexOf(calls, 0, change));
             assertSynced(beforeChange, "/plan(.new)?", "");
             assertSynced(beforeChange, "/journal", "started " + step * 100_000 + " ");
             if (step < FILE_STEPS) {
                 assertSynced(beforeChange, "/journal.jsonl", "first\\W+0\\W+last\\W+5");
-                assertSynced(beforeChange, "/path-" + (step + 1) + "\\.1", "target-" + step);
+                // The first two steps are a group, whose records are synced in one file.
+                assertSynced(beforeChange, step < 2 ? "/path-log" : "/path-" + (step + 1) + "\\.1", "target-" + step);
             } else {
                 assertSynced(beforeChange, "/journal.jsonl", "step\\W+" + step);
             }
@@ -146,7 +147,7 @@ class IntentBeforeActionTest {
                                 "strace",
                                 "--seccomp-bpf",
                                 "-fy",
-                                "-s200",
+                                "-s600",
                                 "-o",
                                 trace.toString(),
                                 "-e",

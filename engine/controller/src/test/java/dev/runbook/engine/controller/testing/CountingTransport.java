@@ -16,10 +16,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Counts the writes to the shells of a host. The controller writes each script at once. The shells have the name of
  * the host in {@code TEST_HOST}.
  */
-record CountingTransport(String host, HostTransport inner, AtomicInteger writes) implements HostTransport {
+record CountingTransport(String host, String wrapper, HostTransport inner, AtomicInteger writes)
+        implements HostTransport {
     @Override
     public RemoteProcessChannel start(String command, boolean bulk) throws NodeUnreachableException {
-        return new CountingChannel(inner.start("export TEST_HOST=" + host + "; " + command, bulk), writes);
+        return new CountingChannel(inner.start("export TEST_HOST=" + host + "; " + wrapper + command, bulk), writes);
     }
 
     @Override

@@ -60,6 +60,9 @@ public abstract class LocalShellsTestBase {
     protected boolean isLocalhostStateless;
     protected Engine engine;
 
+    /** The shell text that precedes the command of each new connection, such as {@code "exec strace "}. */
+    protected String shellWrapper = "";
+
     /** The number of scripts that the hosts have received. Each script is one round trip. */
     protected final AtomicInteger scripts = new AtomicInteger();
 
@@ -123,7 +126,7 @@ public abstract class LocalShellsTestBase {
         if (unreachableHosts.contains(host)) {
             throw new NodeUnreachableException("the host is down", "start the host");
         }
-        return new CountingTransport(host, new LocalTransport(), scripts);
+        return new CountingTransport(host, shellWrapper, new LocalTransport(), scripts);
     }
 
     protected static OperationFailure getFailure(RunResult result) {

@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * Determines which actions of a batch a host completed after the connection was lost. A host starts an action only
- * after the previous action has succeeded, and records the start in its journal. Probes are not recorded.
+ * after the previous action has succeeded, and records the start in its journal. Probes are not recorded. The writes
+ * of a group start together, so the start of one write does not prove that the previous write has completed.
  *
  * @param journal the host's journal, read after all actions of the batch had stopped running
  * @param epoch the epoch of the runbook process that sent the batch
@@ -16,11 +17,16 @@ import java.util.List;
 record InterruptedBatchReconciler(NodeJournal journal, long epoch) {
     /** Returns how many of the actions with the given sequence numbers have completed. */
     int countCompleted(List<Long> numbers) {
-        int last = numbers.size() - 1;
-        while (last >= 0 && !hasStarted(numbers.get(last))) {
-            last--;
+        int completed = 0;
+        for (int index = 0; index < numbers.size(); index++) {
+            if (hasStarted(numbers.get(index))) {
+                if (!isDone(numbers.get(index))) {
+                    return index;
+                }
+                completed = index + 1;
+            }
         }
-        return last >= 0 && isDone(numbers.get(last)) ? last + 1 : Math.max(last, 0);
+        return completed;
     }
 
     private boolean hasStarted(long number) {

@@ -9,11 +9,11 @@ revert_read_record() { # run record
     revert_record=$revert_run/path-$2 rb_record=$revert_run/path-$2
     rb_read_path_record || return 1
     rb_find_holding
-    revert_original=$rb_held/original
+    revert_original=$rb_held/original$rb_slot
     # The new change needs descriptor 6 for its own holding directory.
     if [ "$rb_held" != "$rb_holding" ] && [ -d "$rb_held" ]; then
         exec 8<&6
-        revert_original=/proc/self/fd/8/original
+        revert_original=/proc/self/fd/8/original$rb_slot
     fi
 }
 

@@ -28,6 +28,7 @@ import dev.runbook.engine.transport.shell.script.ActionScriptRenderer;
 import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.script.PathScriptRenderer;
 import dev.runbook.engine.transport.shell.script.PluginScriptLoader;
+import dev.runbook.engine.transport.shell.script.WriteGroup;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.RemoteShellSession;
 import dev.runbook.engine.transport.shell.wire.ScriptResult;
@@ -37,6 +38,7 @@ import dev.runbook.engine.transport.shell.wire.Stopwatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -174,8 +176,17 @@ final class ActionBatchExecution {
 
     private void executeActionsOnHost(int from) throws ShellDisconnectedException, PreviousBatchStillRunningException {
         var to = from;
+        var delays = new ArrayList<Duration>();
         while (to < calls.size() && ActionExecution.of(batch, to) instanceof ActionExecution.RemoteScriptExecution) {
-            script.append(calls.get(to++));
+            var group = WriteGroup.find(batch, to).orElse(null);
+            if (group == null) {
+                script.append(calls.get(to++));
+                delays.add(Duration.ZERO);
+            } else {
+                script.append(group.render(secrets));
+                delays.addAll(Collections.nCopies(group.to() - to, group.resultDelay()));
+                to = group.to();
+            }
         }
         if (to == calls.size()) {
             closing = true;
@@ -183,8 +194,8 @@ final class ActionBatchExecution {
         }
         sendBufferedScript();
         for (var index = from; index < to && canExecuteNextAction(); index++) {
-            recordResult(
-                    ActionResultParser.parseActionResult(batch.actions().get(index), awaitScriptResult(index), watch));
+            var result = awaitScriptResult(index, delays.get(index - from));
+            recordResult(ActionResultParser.parseActionResult(batch.actions().get(index), result, watch));
         }
     }
 
@@ -432,8 +443,13 @@ final class ActionBatchExecution {
     }
 
     private ScriptResult awaitScriptResult(int index) throws ShellDisconnectedException {
+        return awaitScriptResult(index, Duration.ZERO);
+    }
+
+    private ScriptResult awaitScriptResult(int index, Duration delay) throws ShellDisconnectedException {
         return shell.awaitResult(
-                index, Deadline.after(batch.actions().get(index).deadline().plus(grace)));
+                index,
+                Deadline.after(batch.actions().get(index).deadline().plus(delay).plus(grace)));
     }
 
     private ScriptResult sendAndAwait(int index, String call)

@@ -28,6 +28,7 @@ public final class ShellLibrary {
                     "path-undo.sh",
                     "path-undo-attributes.sh",
                     "path-retention.sh",
+                    "write-groups.sh",
                     "contents.sh",
                     "trees.sh",
                     "archives.sh",

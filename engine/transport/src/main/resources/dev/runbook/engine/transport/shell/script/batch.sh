@@ -39,7 +39,12 @@ rb_find_journal_end() {
     { read -r rb_entry <"$rb_run/inflight"; } 2>/dev/null || rb_entry=
     [ "$rb_entry $rb_positioned_run" != "$rb_session $$ $rb_run" ] || return 0
     rb_pending=
-    rb_position=$(wc -l <"$rb_run/journal")
+    rb_position=$(exec wc -l <"$rb_run/journal") || return 1
+    if [ "$rb_epoch" != 1 ] || rb_has_booted_since "$rb_root/lock/boot"; then
+        # A power failure can leave a gap among records that were written together.
+        rb_size=$(head -n -1 -- "$rb_run/journal" | wc -c)
+        [ "$rb_size" -le $((rb_position * 256)) ] || rb_position=$(((rb_size + 255) / 256))
+    fi
     if rb_read_result "$rb_run"; then
         (
             set -eu
@@ -91,6 +96,23 @@ rb_append_record() { # text
 
 rb_append_with_epoch() { # epoch text
     rb_run_with_line "$1 $2" dd of="$rb_run/journal" bs=256 count=1 seek="$rb_position" conv=notrunc,sync,fsync status=none
+}
+
+# Appends the pending result and several entries with one sync, in as few records as possible.
+rb_append_entries() { # entry...
+    rb_unwritten=$#
+    while [ "$rb_unwritten" -gt 0 ]; do
+        rb_text="$rb_epoch $rb_pending$1" rb_pending='' rb_unwritten=$((rb_unwritten - 1))
+        shift
+        while [ "$rb_unwritten" -gt 0 ] && [ $((${#rb_text} + ${#1})) -le 250 ]; do
+            rb_text="$rb_text, $1" rb_unwritten=$((rb_unwritten - 1))
+            shift
+        done
+        set -- "$@" "$rb_text"
+    done
+    printf '%-254s\n\000' "$@" |
+        dd of="$rb_run/journal" bs=256 iflag=fullblock seek="$rb_position" conv=notrunc,fsync status=none
+    printf '%s\n' '- -' 1<>"$rb_run/verdict"
 }
 
 rb_is_cancelled() {

@@ -37,7 +37,7 @@ rb_print_journal() { # run
         rb_item=${rb_item##*/program-}
         printf '%s\n' "program ${rb_item%.status} $rb_code"
     done
-    tr -d '\000' <"$rb_run_directory/journal" | sed -n 's/ *$//; s/^[0-9]/record &/p'
+    tr -d '\000' <"$rb_run_directory/journal" | sed -n 's/^ *//; s/ *$//; s/^[0-9]/record &/p'
     if rb_read_result "$rb_run_directory"; then printf '%s\n' "record $rb_result_epoch $rb_result $rb_entry"; fi
 }
 

@@ -2,12 +2,19 @@
 # path, and holds the staged file and the retained original of one change (path-records.sh).
 # docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
 
-# Sets rb_holding to the holding directory of rb_record, which need not exist.
+# Sets rb_holding to the holding directory of rb_record, which need not exist. For a member of a group, rb_holding_record
+# is the record that owns the directory, and rb_slot is the "/NAME" that follows "new" and "original".
 # Reads: rb_record
-# Sets: rb_holding, rb_holding_identity, rb_staging_prefix
+# Sets: rb_holding, rb_holding_identity, rb_holding_record, rb_slot, rb_staging_prefix
 rb_read_holding_record() {
-    rb_holding=$rb_record.files rb_holding_identity=
-    rb_read_whole_file "$rb_record.holding" || return 0
+    rb_holding_record=$rb_record rb_slot=
+    if [ -e "$rb_record.member" ]; then
+        IFS= read -r rb_text <"$rb_record.member" || rb_read_logged_record
+        rb_text=${rb_text%%//*}
+        rb_holding_record=${rb_record%/*}/${rb_text%/*} rb_slot=/${rb_text#*/}
+    fi
+    rb_holding=$rb_holding_record.files rb_holding_identity=
+    rb_read_whole_file "$rb_holding_record.holding" || return 0
     case $rb_text in /*//*//*)
         rb_holding=${rb_text%%//*}
         rb_text=${rb_text#*//}
@@ -19,11 +26,11 @@ rb_read_holding_record() {
 
 # Also sets rb_held to a name of that directory that no other user can replace.
 # Reads: rb_record
-# Sets: rb_held, rb_holding, rb_staging_prefix
+# Sets: rb_held, rb_holding, rb_holding_record, rb_slot, rb_staging_prefix
 rb_find_holding() {
     rb_read_holding_record
     rb_held=$rb_holding
-    [ "$rb_holding" != "$rb_record.files" ] || return 0
+    [ "$rb_holding" != "$rb_holding_record.files" ] || return 0
     # The name of a closed descriptor does not exist, even if another user creates the directory later.
     exec 6<&-
     rb_held=/proc/self/fd/6
@@ -120,6 +127,34 @@ rb_try_to_create_holding() {
     rb_exposed_access=$(rb_describe_access "$rb_holding") || rb_fail_because_replaced "$rb_holding"
     rb_discard_unused_holding
     rm -- "$rb_record.holding"
+}
+
+# Deletes the holding directory of a group of writes, unless another member still needs it.
+# Reads: nothing
+# Sets: nothing
+rb_release_shared_holding() { # shared-record leaving-member|-
+    [ -e "$1.holding" ] && [ ! -e "$1.displaced-original" ] || return 0
+    if [ -e "$1" ]; then
+        while read -r rb_name _; do
+            [ "$rb_name" = "$2" ] || [ ! -e "$rb_run/path-$rb_name.member" ] || return 0
+        done <"$1"
+    fi
+    (rb_delete_shared_holding "$1")
+}
+
+rb_delete_shared_holding() { # shared-record
+    rb_record=$1 rb_staging_prefix=
+    # A directory that another user has put in its place is not the run's to delete.
+    (rb_find_holding) 4>/dev/null || return 0
+    rb_find_holding
+    if [ -e "$1" ] && [ -n "$rb_staging_prefix" ]; then
+        while read -r _ rb_directory; do
+            [ -n "$rb_directory" ] || continue
+            rb_staging_prefix=$rb_directory${rb_staging_prefix##*/}
+            rb_delete_staged_paths
+        done <"$1"
+    fi
+    rb_delete_record
 }
 
 # The directory is emptied through its descriptor, so that no other directory can take its place.

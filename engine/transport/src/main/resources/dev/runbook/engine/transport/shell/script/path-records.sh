@@ -7,6 +7,11 @@
 #   path-N.files/   the holding directory, with the staged file "new" and the retained path "original"
 #   path-N.holding  the location and identity of the holding directory, while it is on another file system
 #   path-N.deleted  "intermediate" or "duplicate//PATH//", if the original was deleted because it held a secret
+#   path-N.member   "path-G.shared/NAME", if the change is part of a group of writes that starts with G (write-groups.sh).
+#                   The change then has "new/NAME" and "original/NAME" in the holding directory of path-G.shared
+#   path-G.shared   one line for each change of that group: N, and for a new file its directory
+#   path-log        "N MEMBER//RECORD" for each change of every group. Only this copy of the two texts is synced, and it is
+#                   read if a power failure has left path-N or path-N.member incomplete
 # If a write has a work path, that path is EXTRA, and the original has the second name EXTRA.before.
 # A resolved path never contains two adjacent slashes, so "//" can separate names that contain any other bytes.
 # docs/maintainers/hosts.md explains the "Reads" and "Sets" comments.
@@ -29,7 +34,12 @@ rb_read_whole_file() { # file
 # Sets: rb_details, rb_extra, rb_left_version, rb_path, rb_progress, rb_recorded_mount, rb_recorded_parent
 rb_read_path_record() {
     rb_read_whole_file "$rb_record" || return 1
-    case $rb_text in *//*//*//*) ;; *) return 1 ;; esac
+    case $rb_text in *//*//*//*) ;; *)
+        [ -e "$rb_record.member" ] || return 1
+        rb_read_logged_record
+        rb_text=${rb_text#*//}
+        ;;
+    esac
     rb_recorded_mount=${rb_text%% *}
     rb_text=${rb_text#* }
     rb_recorded_parent=${rb_text%% *}
@@ -44,7 +54,39 @@ rb_read_path_record() {
     rb_left_version=${rb_text#* }
 }
 
+# Sets rb_text to "MEMBER//RECORD" from the newest line of the log for rb_record.
+# Reads: rb_record
+# Sets: rb_text
+rb_read_logged_record() {
+    rb_text=
+    while IFS= read -r rb_line; do
+        case $rb_line in "${rb_record##*/path-} "*//*//*//*//) rb_text=${rb_line#* } ;; esac
+    done <"${rb_record%/*}/path-log"
+    [ -n "$rb_text" ] || rb_fail "the record $rb_record is incomplete, and its copy in ${rb_record%/*}/path-log is missing"
+}
+
+# Creates the files for lines of the log that are already durable.
+# Reads: nothing
+# Sets: nothing
+rb_write_member_records() { # line...
+    for rb_line; do
+        rb_text=${rb_line#* }
+        printf '%s\n' "${rb_text%%//*}" >"$rb_run/path-${rb_line%% *}.member"
+        printf '%s' "${rb_text#*//}" >"$rb_run/path-${rb_line%% *}"
+    done
+    sync "$rb_run"
+}
+
+# Succeeds if an attempt of the change has left anything to undo or to delete.
+# Reads: rb_record
+# Sets: nothing
+rb_has_change_files() {
+    [ -e "$rb_record" ] || [ -e "$rb_record.holding" ] || [ -e "$rb_record.member" ] || [ -e "$rb_record.shared.holding" ]
+}
+
 # Sets rb_mount_point to the mount that a change of rb_path acts on. Only attributes belong to a directory itself.
+# Reads: rb_path
+# Sets: rb_mount_point
 rb_find_mount_point() { # details
     case $1 in attributes*) rb_directory=$rb_path ;; *) rb_find_parent "$rb_path" ;; esac
     while [ -L "$rb_directory" ] || [ ! -d "$rb_directory" ]; do rb_find_parent "$rb_directory"; done
@@ -96,6 +138,8 @@ rb_finish_path_change() { # version path-to-sync...
 }
 
 # A staged directory is empty. One that is not empty was given that name by another user.
+# Reads: rb_staging_prefix
+# Sets: nothing
 rb_delete_staged_paths() {
     rb_enter_recorded_parent "$rb_staging_prefix" || return 0
     set +f
@@ -108,9 +152,17 @@ rb_delete_staged_paths() {
     done
 }
 
-# Reads: rb_held, rb_holding, rb_record, rb_staging_prefix
+# Reads: rb_held, rb_holding, rb_holding_record, rb_record, rb_slot, rb_staging_prefix
 # Sets: nothing
 rb_delete_record() {
+    if [ -e "$rb_record.member" ]; then
+        rm -f -- "$rb_record" "$rb_held/new$rb_slot" "$rb_held/original$rb_slot"
+        rb_release_shared_holding "$rb_holding_record" "${rb_record##*/path-}"
+        rm -- "$rb_record.member"
+        return 0
+    fi
+    # A group that starts with this change may have been interrupted before it had members.
+    rb_release_shared_holding "$rb_record.shared" -
     [ -z "$rb_staging_prefix" ] || (rb_delete_staged_paths)
     # The record goes first, because it would be misread without the holding directory.
     if [ "$rb_held" = "$rb_holding" ]; then

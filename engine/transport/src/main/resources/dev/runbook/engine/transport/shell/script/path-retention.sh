@@ -71,6 +71,10 @@ rb_sync_copies() { # holding-directory...
             set -- "$@" "$rb_item"
         elif [ -f "$rb_item/original" ] && [ -r "$rb_item/original" ]; then
             set -- "$@" "$rb_item/original" "$rb_item"
+        elif [ "$rb_item" != "${rb_item%.shared}" ]; then
+            # shellcheck disable=SC2033,SC2086 # find calls the binary, with one option or none
+            find "$rb_item" -exec sync $rb_datasync {} + || return 1
+            set -- "$@" "$rb_copy"
         else
             command sync -f "$rb_copy"
             return
@@ -88,7 +92,7 @@ rb_delete_retained_secrets() { # secret-path...
         # A full disk must not keep the secret. Without this file, a revert refuses.
         printf intermediate >"$rb_record.deleted" || :
         (
-            set -- "original${rb_item#"$rb_path"}"
+            set -- "original$rb_slot${rb_item#"$rb_path"}"
             rb_enter_recorded_parent "$PWD/$1" && [ -f "$rb_leaf" ] || exit 0
             # Another user may have given the name of the holding directory to another one. Compare upwards, because the
             # way down may lead through a retained link.
@@ -105,7 +109,7 @@ rb_delete_retained_secrets() { # secret-path...
 # Deletes the retained file if rb_path has ended up with the same content, because that content is secret.
 rb_delete_duplicate_original() {
     rb_find_holding
-    rb_copy=$rb_held/original
+    rb_copy=$rb_held/original$rb_slot
     if [ -L "$rb_copy" ] || [ ! -f "$rb_copy" ] || [ ! -f "$rb_path" ]; then return 0; fi
     rb_compute_sha256 "$rb_path"
     rb_first=$rb_sum
@@ -128,8 +132,12 @@ rb_archive_retained_paths() { # record...
         rb_record=$rb_run/path-$rb_each
         rb_read_path_record || continue
         rb_read_holding_record
-        if [ "$rb_holding" != "$rb_record.files" ] && ! rb_is_on_recorded_mount; then
-            rb_left="$rb_left, $rb_holding"
+        # The members of a group share one holding directory and one mount.
+        rb_to_move=${rb_holding_record##*/path-}
+        case "$rb_elsewhere " in *" $rb_to_move "*) rb_to_move= ;; esac
+        [ "$rb_holding" != "$rb_holding_record.files" ] || rb_to_move=
+        if [ -n "$rb_to_move" ] && ! rb_is_on_recorded_mount; then
+            case $rb_left in *", $rb_holding") ;; *) rb_left="$rb_left, $rb_holding" ;; esac
             continue
         fi
         case ${rb_details%% *}:$rb_extra in created:/* | replaced:/*)
@@ -147,7 +155,7 @@ rb_archive_retained_paths() { # record...
             rb_delete_duplicate_original
             ;;
         esac
-        [ "$rb_holding" = "$rb_record.files" ] || rb_elsewhere="$rb_elsewhere $rb_each"
+        [ -z "$rb_to_move" ] || rb_elsewhere="$rb_elsewhere $rb_to_move"
     done
     set --
     for rb_each in $rb_elsewhere; do

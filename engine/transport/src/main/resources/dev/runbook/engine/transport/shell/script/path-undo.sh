@@ -6,7 +6,7 @@
 rb_restore_path() { # record [keep]
     rb_keeps_used_directory=${2:-}
     rb_record=$rb_run/path-$1
-    [ -e "$rb_record" ] || [ -e "$rb_record.holding" ] || rb_exit_already_done
+    rb_has_change_files || rb_exit_already_done
     rb_undo_recorded_change
 }
 
@@ -14,7 +14,7 @@ rb_restore_path() { # record [keep]
 # Reads: rb_keeps_used_directory, rb_record
 # Sets: rb_path
 rb_undo_recorded_change() {
-    [ -e "$rb_record" ] || [ -e "$rb_record.holding" ] || return 0
+    rb_has_change_files || return 0
     rb_find_skip_file
     if [ -e "$rb_skip_file" ] && ! (rb_check_undo) 4>/dev/null; then
         rb_skip_recorded_change
@@ -95,6 +95,20 @@ rb_is_restored_directory() {
 # Gives up a change at the operator's request. The original is retained like the data of another program.
 rb_skip_recorded_change() {
     rb_read_path_record || rb_path="The path of $rb_record"
+    rb_read_holding_record
+    if [ -n "$rb_slot" ]; then
+        # The other members need the shared directory where it is. This file prevents its deletion.
+        : >"$rb_holding_record.displaced-original"
+    else
+        rb_displace_holding
+    fi
+    rm -f -- "$rb_record" "$rb_record.attributes" "$rb_record.member"
+    rb_text="$rb_path was left as it is, as requested."
+    if rb_exists "$rb_holding/original$rb_slot"; then rb_text="$rb_text Its original is in $rb_holding/original$rb_slot"; fi
+    rb_send_message note "$rb_text"
+}
+
+rb_displace_holding() {
     set -- "$rb_record"
     rb_choose_displaced_record
     for rb_item in .files .holding; do [ ! -e "$1$rb_item" ] || mv -T -- "$1$rb_item" "$rb_record$rb_item"; done
@@ -104,14 +118,10 @@ rb_skip_recorded_change() {
     fi
     # A retried action records its new change under the original name, where a rollback looks for it.
     rb_record=$1
-    rm -f -- "$1" "$1.attributes"
-    rb_text="$rb_path was left as it is, as requested."
-    if rb_exists "$rb_holding/original"; then rb_text="$rb_text Its original is in $rb_holding/original"; fi
-    rb_send_message note "$rb_text"
 }
 
 rb_was_installed() {
-    ! rb_exists "$rb_held/new" || { [ -L "$rb_leaf" ] && rb_is_same_inode "$rb_leaf" "$rb_held/new"; }
+    ! rb_exists "$rb_held/new$rb_slot" || { [ -L "$rb_leaf" ] && rb_is_same_inode "$rb_leaf" "$rb_held/new$rb_slot"; }
 }
 
 rb_require_holding() {
@@ -121,7 +131,7 @@ rb_require_holding() {
 rb_undo_installation() { # created|replaced version
     if [ "$1" = replaced ]; then
         rb_require_holding
-        rb_exists "$rb_held/original" || return 0
+        rb_exists "$rb_held/original$rb_slot" || return 0
     fi
     if rb_exists "$rb_leaf"; then
         if [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
@@ -129,7 +139,7 @@ rb_undo_installation() { # created|replaced version
         else
             rb_read_version "$rb_leaf"
             # The operator may have moved the original back from its second name.
-            [ "$2" = "$rb_version" ] || { [ "$1" = replaced ] && rb_is_same_inode "$rb_leaf" "$rb_held/original"; } ||
+            [ "$2" = "$rb_version" ] || { [ "$1" = replaced ] && rb_is_same_inode "$rb_leaf" "$rb_held/original$rb_slot"; } ||
                 rb_retain_foreign_data link
         fi
     elif [ "$1" = replaced ]; then
@@ -140,8 +150,8 @@ rb_undo_installation() { # created|replaced version
     if [ "$1" = created ]; then
         rb_exists "$rb_leaf" || return 0
         rm -f -- "$rb_leaf"
-    elif ! rb_exists "$rb_leaf" || ! rb_is_same_inode "$rb_leaf" "$rb_held/original"; then
-        rb_replace_path_with "$rb_held/original" mv -f -T --
+    elif ! rb_exists "$rb_leaf" || ! rb_is_same_inode "$rb_leaf" "$rb_held/original$rb_slot"; then
+        rb_replace_path_with "$rb_held/original$rb_slot" mv -f -T --
     fi
     sync .
 }

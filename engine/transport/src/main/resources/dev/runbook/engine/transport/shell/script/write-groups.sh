@@ -1,0 +1,368 @@
+# Commits consecutive writes as a group, which shares its processes and its syncs. See docs/maintainers/hosts.md.
+#
+# A group never reports an error. It completes a prefix of its writes and discards the others. Those then run alone, so
+# a failure has its usual message, belongs to the right action, and stops the later actions.
+#
+# For the action at index I, WriteGroup.java defines the function rb_write_I, which calls rb_select_write. The paths have
+# no line breaks or backslashes, so a list has one path on each line.
+
+rb_newline='
+'
+
+rb_select_write() { # number kind record path mode owner group name-in-directory public|secret content size sha256
+    rb_write_number=$1 rb_write_kind=$2 rb_write_record=$3 rb_path=$4 rb_write_mode=$5 rb_write_owner=$6 rb_write_group=$7
+    rb_write_name=$8 rb_write_secrecy=$9 rb_write_content=${10} rb_write_size=${11} rb_write_sum=${12}
+    rb_record=$rb_run/path-$3 rb_slot=/${4##*/} rb_parent=${4%/*}
+    rb_parent=${rb_parent:-/}
+}
+
+# Runs the writes with the given indexes, and reports one result for each, as rb_run_action does.
+rb_run_writes() { # first last
+    rb_next_write=$1 rb_next_group=$1 rb_group_distance=1
+    [ "$rb_no_copy" != unknown ] || rb_detect_no_copy
+    while [ -z "$rb_stopped" ] && [ "$rb_next_write" -le "$2" ]; do
+        if [ "$rb_next_write" -ge "$rb_next_group" ] && [ "$rb_next_write" -lt "$2" ]; then
+            rb_run_write_group "$2"
+            continue
+        fi
+        "rb_write_$rb_next_write"
+        rb_run_action "$rb_next_write" "$rb_write_number" "$rb_write_kind" mutating rb_with_account_ids rb_write_file \
+            "$rb_write_record" "$rb_path" "$rb_write_mode" "$rb_write_owner" "$rb_write_group" "$rb_write_name" \
+            "$rb_write_secrecy" "$rb_write_content" "$rb_write_size" "$rb_write_sum"
+        rb_next_write=$((rb_next_write + 1))
+    done
+}
+
+# Tries a group that starts at rb_next_write. Advances that index, and sets rb_next_group to the index of the next try.
+rb_run_write_group() { # last
+    rb_number=-
+    rb_text=$(
+        set -eu
+        exec 2>/dev/null 4>/dev/null
+        rb_commit_write_group "$1"
+    )
+    # shellcheck disable=SC2086 # split into fields on purpose
+    set -- $rb_text
+    if [ $# = 0 ]; then
+        # Without the growing distance, a long series of unsuitable writes would be examined again for each of them.
+        rb_next_group=$((rb_next_write + rb_group_distance)) rb_group_distance=$((rb_group_distance * 2))
+        return 0
+    fi
+    rb_next_group=$1 rb_group_distance=1 rb_positioned_run=
+    shift
+    (
+        set -eu
+        rb_settle_write_group "$@"
+    ) >&2
+    rb_status=$?
+    if [ "$rb_status" != 0 ] || ! rb_find_journal_end; then
+        # The next action reports a lost lock. Otherwise, only the end of the connection can tell the controller that
+        # several outcomes are unknown.
+        rb_holds_lock "$rb_run_id" "$rb_epoch" || return 0
+        printf '%s\n' "cannot record or discard the writes of a group of files" >&2
+        exit 1
+    fi
+    for rb_result; do
+        [ "$rb_result" != already ] || rb_print_mark already
+        rb_index=$rb_next_write rb_next_write=$((rb_next_write + 1))
+        rb_print_end_marks
+    done
+}
+
+# Undoes the members without a result, and journals the results. "refused" means that an action has changed nothing.
+rb_settle_write_group() { # done|already...
+    rb_require_current_session
+    rb_write_index=$rb_next_group
+    while [ "$rb_write_index" -gt $((rb_next_write + $#)) ]; do
+        rb_write_index=$((rb_write_index - 1))
+        "rb_write_$rb_write_index"
+        (rb_undo_recorded_change)
+    done
+    rb_write_index=$rb_next_write rb_entries=
+    "rb_write_$rb_write_index"
+    rb_release_shared_holding "$rb_record.shared" -
+    while [ "$rb_write_index" -lt "$rb_next_group" ]; do
+        "rb_write_$rb_write_index"
+        rb_entries="$rb_entries${1:-refused} $rb_write_number$rb_newline" rb_write_index=$((rb_write_index + 1))
+        [ $# = 0 ] || shift
+    done
+    rb_find_journal_end
+    rb_call_with_lines "$rb_entries" rb_append_entries
+}
+
+# Prints the index after the last member before it writes anything, and the results once they are durable.
+rb_commit_write_group() { # last
+    if rb_is_cancelled; then return 0; fi
+    rb_require_current_session
+    rb_terminate_leftover "$rb_run"
+    rb_find_group_candidates "$1"
+    [ "$rb_group_end" -gt $((rb_next_write + 1)) ] || return 0
+    rb_examine_group_candidates
+    [ "$rb_group_end" -gt $((rb_next_write + 1)) ] || return 0
+    printf '%s\n' "$rb_group_end"
+    rb_call_with_lines "$rb_entries" rb_append_entries
+    # After a kill, a resume must not take the renamed files for the edits of somebody else (edits.sh).
+    printf '%s\n' '- begun' 1<>"$rb_run/verdict"
+    if [ -n "$rb_group_members" ]; then
+        rb_stage_write_group
+        rb_record_write_group
+        # Another program may have changed or restricted a file during the syncs.
+        [ "$(rb_print_versions "$rb_existing_paths")" = "$rb_seen_versions" ] || return 0
+    fi
+    rb_install_write_group
+}
+
+# Calls a command with the lines of a list as further arguments, unless the list is empty.
+rb_call_with_lines() { # list command...
+    [ -n "$1" ] || return 0
+    rb_saved_separators=$IFS IFS=$rb_newline
+    set -f
+    # shellcheck disable=SC2086 # split into lines on purpose
+    set -- "$@" $1
+    IFS=$rb_saved_separators
+    shift
+    "$@"
+}
+
+rb_print_versions() { # list
+    rb_call_with_lines "$1" stat -c %a:%u:%g:%s:%.9Y --
+}
+
+# Sets rb_group_end to the first write that cannot join because of its path. Members have different base names, so that
+# one directory can hold them all, and so that no member is an alias of another.
+rb_find_group_candidates() { # last
+    rb_group_end=$rb_next_write rb_group_names=/ rb_group_parents=$rb_newline rb_group_mount='' rb_existing_paths=
+    while [ "$rb_group_end" -le "$1" ]; do
+        "rb_write_$rb_group_end"
+        case $rb_group_names in *"$rb_slot/"*) break ;; esac
+        if rb_has_change_files || ! rb_check_group_parent || [ -L "$rb_path" ]; then break; fi
+        if [ -e "$rb_path" ]; then
+            if [ ! -f "$rb_path" ] || [ ! -r "$rb_path" ]; then break; fi
+            rb_existing_paths=$rb_existing_paths$rb_path$rb_newline
+        fi
+        rb_group_names=$rb_group_names${rb_slot#/}/ rb_group_end=$((rb_group_end + 1))
+        # These files decide which IDs the owners of later writes have.
+        case $rb_slot in /passwd | /group | /nsswitch.conf) break ;; esac
+    done
+}
+
+# Succeeds if rb_parent is on the mount of the group, and no other user can change a name in it or on the way to it. Full
+# paths are then as safe as the descriptors of entries.sh. Adds "PARENT//START-OF-RECORD" to rb_group_parents.
+rb_check_group_parent() {
+    case $rb_group_parents in *"$rb_newline$rb_parent//"*) return 0 ;; esac
+    rb_enter_physical_directory "$rb_parent" || return 1
+    rb_directory=$rb_parent
+    set -- "$rb_parent"
+    while [ "$rb_directory" != / ]; do
+        rb_find_parent "$rb_directory"
+        set -- "$rb_directory" "$@"
+    done
+    # The order is from the top down, so each directory is examined after its name is known to be stable.
+    rb_text=$(exec stat -c '%u %f %d %i:%.9W:%u' -- "$@") || return 1
+    # shellcheck disable=SC2086 # split into fields on purpose
+    set -- $rb_text
+    while :; do
+        rb_is_trusted_user "$1" && [ $((0x$2 & 0170000)) = $((0040000)) ] || return 1
+        [ $# != 4 ] || break
+        # A sticky directory protects the next directory, whose owner is trusted.
+        [ $((0x$2 & 022)) = 0 ] || [ $((0x$2 & 01000)) != 0 ] || return 1
+        shift 4
+    done
+    [ $((0x$2 & 022)) = 0 ] && rb_find_mount "$rb_parent" || return 1
+    [ "${rb_group_mount:=$rb_mount:$3}" = "$rb_mount:$3" ] || return 1
+    rb_find_mount_point replaced
+    rb_group_parents="$rb_group_parents$rb_parent//${#rb_mount_point} $4$rb_newline"
+}
+
+# Sets rb_group_plan to one word for each member, "INDEX,already|created|replaced,CHOWN-ARGUMENT,MODE", and rb_entries
+# to their journal entries. Lowers rb_group_end to the first write that cannot join because of its file.
+rb_examine_group_candidates() {
+    rb_seen_versions=$(rb_print_versions "$rb_existing_paths")
+    rb_group_states=$(rb_call_with_lines "$rb_existing_paths" stat -c '%a %u %g %s %h %i' --)
+    # shellcheck disable=SC2086 # split into fields on purpose
+    set -- $rb_group_states
+    rb_hash_group_candidates "$@"
+    rb_write_index=$rb_next_write rb_group_plan='' rb_group_members='' rb_entries='' rb_group_inodes=/ rb_group_accounts=
+    while [ "$rb_write_index" -lt "$rb_group_end" ]; do
+        "rb_write_$rb_write_index"
+        rb_find_cached_account passwd "$rb_write_owner" || break
+        rb_write_owner=$rb_account
+        rb_find_cached_account group "$rb_write_group" || break
+        rb_write_group=$rb_account
+        if rb_is_existing_candidate; then
+            rb_plan_replacement "$1" "$2" "$3" "$5" "$6" || break
+            shift 6
+        else
+            rb_mode=$((0666 & ~0$rb_umask))
+            rb_mode=$((rb_mode / 64))$((rb_mode / 8 % 8))$((rb_mode % 8))
+            [ -z "$rb_write_mode" ] || rb_evaluate_mode "$rb_write_mode" "$rb_mode" "$rb_path"
+            rb_change=created rb_new_mode=$rb_mode rb_new_owner=${rb_write_owner:++$rb_write_owner}${rb_write_group:+:+$rb_write_group}
+        fi
+        case $rb_change in
+            created) rb_group_members="$rb_group_members$rb_write_record ${rb_parent%/}/$rb_newline" ;;
+            replaced) rb_group_members=$rb_group_members$rb_write_record$rb_newline ;;
+        esac
+        rb_group_plan="$rb_group_plan $rb_write_index,$rb_change,$rb_new_owner,$rb_new_mode"
+        rb_entries="${rb_entries}started $rb_write_number $rb_write_kind$rb_newline"
+        rb_write_index=$((rb_write_index + 1))
+    done
+    rb_group_end=$rb_write_index
+}
+
+rb_is_existing_candidate() {
+    case $rb_newline$rb_existing_paths in *"$rb_newline$rb_path$rb_newline"*) ;; *) return 1 ;; esac
+}
+
+# Sets rb_group_sums to the output of sha256sum for the files that already have the requested size.
+rb_hash_group_candidates() { # (mode uid gid size links inode)...
+    rb_write_index=$rb_next_write rb_list=
+    while [ $# != 0 ]; do
+        "rb_write_$rb_write_index"
+        rb_write_index=$((rb_write_index + 1))
+        rb_is_existing_candidate || continue
+        [ "$4" != "$rb_write_size" ] || rb_list=$rb_list$rb_path$rb_newline
+        shift 6
+    done
+    rb_group_sums=$rb_newline$(rb_call_with_lines "$rb_list" sha256sum --)$rb_newline
+}
+
+# Sets rb_account to an ID, or to nothing if none is requested. Fails for an unknown name.
+rb_find_cached_account() { # passwd|group name|id
+    rb_account=$2
+    case $2 in *[!0-9]*) ;; *) return 0 ;; esac
+    case $rb_group_accounts in
+        *"/$1:$2:"*)
+            rb_account=${rb_group_accounts#*"/$1:$2:"}
+            rb_account=${rb_account%%/*}
+            ;;
+        *)
+            rb_account=$(rb_print_account_id "$1" "$2") && [ -n "$rb_account" ] || return 1
+            rb_group_accounts=$rb_group_accounts/$1:$2:$rb_account
+            ;;
+    esac
+}
+
+# Sets rb_change, rb_new_owner and rb_new_mode. Fails for a file that needs the further checks of rb_write_file.
+rb_plan_replacement() { # mode uid gid links inode
+    # Different names can mean one file if the file system ignores case.
+    case $rb_group_inodes in *"/$5/"*) return 1 ;; esac
+    rb_group_inodes=$rb_group_inodes$5/ rb_old_mode=$1 rb_old_uid=$2 rb_old_gid=$3
+    [ "$4" = 1 ] && [ $((0$1 & 06000)) = 0 ] || return 1
+    [ "${rb_write_owner:-$2}" = "$2" ] || rb_is_trusted_user "$2" || return 1
+    rb_compare_attributes "$rb_path" "$rb_write_mode" "$rb_write_owner" "$rb_write_group"
+    rb_change=replaced rb_new_mode=${rb_new_mode:+$rb_mode}
+    case $rb_group_sums in *"$rb_newline$rb_write_sum  $rb_path$rb_newline"*)
+        rb_change=already
+        [ -z "$rb_new_owner$rb_new_mode" ]
+        ;;
+    esac
+}
+
+# Selects the write for a word of rb_group_plan. Fails if that write changes nothing.
+rb_select_planned_change() { # word
+    "rb_write_${1%%,*}"
+    set -- "${1#*,}"
+    rb_change=${1%%,*} rb_new_mode=${1##*,} rb_new_owner=${1#*,}
+    rb_new_owner=${rb_new_owner%,*}
+    [ "$rb_change" != already ]
+}
+
+# Fills the shared holding directory with the new files and with links to the originals.
+rb_stage_write_group() {
+    "rb_write_$rb_next_write"
+    rb_shared_record=$rb_record.shared rb_record=$rb_record.shared
+    rb_create_holding
+    printf '%s' "$rb_group_members" >"$rb_shared_record"
+    mkdir -- "$rb_held/new" "$rb_held/original"
+    rb_staged_paths='' rb_replaced_paths='' rb_checked_parent=
+    for rb_planned in $rb_group_plan; do
+        rb_select_planned_change "$rb_planned" || continue
+        [ ! -e "$rb_held/new$rb_slot" ]
+        if [ "$rb_change" = replaced ]; then
+            rb_replaced_paths=$rb_replaced_paths$rb_path$rb_newline
+        else
+            cd -- "$rb_parent" || exit 1
+            [ "$rb_checked_parent" = "$rb_parent" ] || rb_require_removable_names
+            rb_checked_parent=$rb_parent
+            # As in rb_stage_new_file, the file inherits the group, default ACL and SELinux label of its directory.
+            rb_staged=$(exec mktemp -- "./${rb_staging_prefix##*/}.file.XXXXXX")
+            rb_rename "$rb_staged" "$rb_held/new$rb_slot"
+        fi
+        printf '%s' "$rb_write_content" >"$rb_held/new$rb_slot"
+        rb_staged_paths=$rb_staged_paths$rb_held/new$rb_slot$rb_newline
+    done
+    # The attributes follow the content, because a write clears the capabilities.
+    rb_call_with_lines "$rb_replaced_paths" cp -L --attributes-only --preserve=all -t "$rb_held/new" --
+    rb_call_with_lines "$rb_staged_paths" touch -c --
+    rb_set_staged_attribute chown
+    rb_set_staged_attribute chmod
+    rb_call_with_lines "$rb_replaced_paths" ln -P -t "$rb_held/original" --
+}
+
+# Starts one process for each series of files that get the same value.
+rb_set_staged_attribute() { # chown|chmod
+    rb_list='' rb_series_value=
+    for rb_planned in $rb_group_plan; do
+        case $rb_planned in *,,) continue ;; esac
+        rb_select_planned_change "$rb_planned"
+        if [ "$1" = chown ]; then rb_value=$rb_new_owner; else rb_value=$rb_new_mode; fi
+        [ -n "$rb_value" ] || continue
+        if [ "$rb_value" != "$rb_series_value" ]; then
+            rb_call_with_lines "$rb_list" "$1" -- "$rb_series_value"
+            rb_list='' rb_series_value=$rb_value
+        fi
+        rb_list=$rb_list$rb_held/new$rb_slot$rb_newline
+    done
+    rb_call_with_lines "$rb_list" "$1" -- "$rb_series_value"
+}
+
+# Makes the contents, the originals and the records durable. The text of the records is synced once, in the log. Their
+# own files are created afterwards, and need only durable names (path-records.sh).
+rb_record_write_group() {
+    rb_staged_versions=$(rb_print_versions "$rb_staged_paths")
+    # shellcheck disable=SC2086 # split into fields on purpose
+    set -- $rb_staged_versions
+    rb_list=
+    for rb_planned in $rb_group_plan; do
+        rb_select_planned_change "$rb_planned" || continue
+        # Some versions of `cp --attributes-only` truncate the file.
+        case $1 in *:*:*:"$rb_write_size":*) ;; *) exit 1 ;; esac
+        rb_text=${rb_group_parents#*"$rb_newline$rb_parent//"}
+        rb_text="${rb_text%%"$rb_newline"*} $rb_change $1"
+        [ "$rb_write_secrecy" = public ] || rb_text="$rb_text secret"
+        rb_list="$rb_list$rb_write_record ${rb_shared_record##*/}$rb_slot//$rb_text//$rb_path//-//$rb_newline"
+        shift
+    done
+    # The line break ends a line that an interrupted attempt has left incomplete.
+    printf '\n%s' "$rb_list" >>"$rb_run/path-log"
+    rb_call_with_lines "$rb_staged_paths" sync "$rb_run/path-log" "$rb_shared_record" "$rb_shared_record.holding" \
+        "$rb_held/new" "$rb_held/original" "$rb_held" "$rb_held/.."
+    rb_call_with_lines "$rb_list" rb_write_member_records
+}
+
+# Renames the files in order, until the batch is cancelled, a rename fails, or another program has taken a name.
+rb_install_write_group() {
+    rb_results='' rb_installed_records='' rb_list=
+    for rb_planned in $rb_group_plan; do
+        if ! rb_select_planned_change "$rb_planned"; then
+            rb_results="$rb_results already"
+            continue
+        fi
+        rb_require_current_session
+        if rb_is_cancelled || [ -L "$rb_path" ]; then break; fi
+        # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+        if [ "$rb_change" = created ]; then [ ! -e "$rb_path" ]; else [ "$rb_path" -ef "$rb_held/original$rb_slot" ]; fi || break
+        rb_rename "$rb_held/new$rb_slot" "$rb_path" || break
+        rb_results="$rb_results done" rb_installed_records="$rb_installed_records $rb_write_record"
+        case $rb_newline$rb_list in *"$rb_newline$rb_parent$rb_newline"*) ;; *) rb_list=$rb_list$rb_parent$rb_newline ;; esac
+    done
+    rb_call_with_lines "$rb_list" sync
+    # shellcheck disable=SC2086 # split into fields on purpose
+    set -- ${rb_staged_versions:-}
+    for rb_each in $rb_installed_records; do
+        rb_record=$rb_run/path-$rb_each
+        rb_finish_path_change "$1"
+        shift
+    done
+    printf '%s\n' "$rb_results"
+}
