@@ -72,6 +72,7 @@
     <picocli.version>4.7.7</picocli.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jmustache.version>1.16</jmustache.version>
+    <jmespath.version>0.6.0</jmespath.version>
     <jspecify.version>1.0.1</jspecify.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
@@ -231,6 +232,11 @@
         <groupId>com.samskivert</groupId>
         <artifactId>jmustache</artifactId>
         <version>${jmustache.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.burt</groupId>
+        <artifactId>jmespath-core</artifactId>
+        <version>${jmespath.version}</version>
       </dependency>
       <dependency>
         <groupId>io.github.java-diff-utils</groupId>

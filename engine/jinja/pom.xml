@@ -18,5 +18,13 @@
       <groupId>dev.runbook</groupId>
       <artifactId>runbook-formats</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.burt</groupId>
+      <artifactId>jmespath-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
   </dependencies>
 </project>
