@@ -1,89 +1,128 @@
 package dev.runbook.engine.jinja;
 
+import static dev.runbook.engine.jinja.JinjaException.invalid;
 import static dev.runbook.engine.jinja.JinjaException.unsupported;
 import static dev.runbook.engine.jinja.Values.NONE;
+import static dev.runbook.engine.jinja.Values.asLong;
 import static dev.runbook.engine.jinja.Values.asString;
+import static dev.runbook.engine.jinja.Values.isTrue;
 import static dev.runbook.engine.jinja.Values.toText;
 
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-/** The filters {@code ipaddr}, for IPv4, and {@code ipwrap} of the collection {@code ansible.utils}. */
+/** The common address filters of the collection {@code ansible.utils}. */
 final class AddressFilters {
-    private static final String OCTET = "(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
-    private static final Pattern IPV4 =
-            Pattern.compile("(" + OCTET + "(?:\\." + OCTET + "){3})(?:/(3[0-2]|[12]?\\d))?");
+    private static final Pattern COLLECTION = Pattern.compile("^ansible\\.(utils|netcommon)\\.");
 
     private AddressFilters() {}
 
-    static Optional<Filters.Operation> find(String name) {
-        return switch (name.replaceFirst("^ansible\\.(utils|netcommon)\\.", "")) {
-            case "ipaddr" ->
-                Optional.of((value, arguments) -> query(asString(value), toText(arguments.take("query", ""))));
+    static Optional<Filters.Operation> find(String qualifiedName) {
+        var name = COLLECTION.matcher(qualifiedName).replaceFirst("");
+        Filters.Operation filter = switch (name) {
+            case "ipaddr", "ipv4", "ipv6" ->
+                (value, arguments) -> select(name, value, toText(arguments.take("query", "")));
             case "ipwrap" ->
-                Optional.of((value, _) ->
-                        value instanceof List ? Values.mapItems(value, AddressFilters::wrap) : wrap(value));
-            default -> Optional.empty();
+                (value, _) ->
+                        value instanceof List ? Values.mapItems(value, AddressFilters::wrap) : wrap(asString(value));
+            case "ipmath" ->
+                (value, arguments) -> {
+                    var network = requireAddress(value);
+                    return network.format(network.address().add(BigInteger.valueOf(asLong(arguments.take("amount")))));
+                };
+            case "nthhost" ->
+                (value, arguments) -> {
+                    var network = requireAddress(value);
+                    long index = asLong(arguments.take("query"));
+                    var address = network.findAddress(BigInteger.valueOf(index));
+                    if (address.isEmpty() && index < 0) {
+                        throw invalid("the index of nthhost is outside the network");
+                    }
+                    return address.<Object>map(network::format).orElse(false);
+                };
+            default -> null;
         };
+        return Optional.ofNullable(filter);
+    }
+
+    private static IpNetwork requireAddress(Object value) {
+        return IpNetwork.parse(value)
+                .orElseThrow(() -> unsupported("this filter for a value that is not an IP address"));
     }
 
     private static Object wrap(Object value) {
-        var text = asString(value);
-        if (IPV4.matcher(text).matches()
-                || !text.matches("[\\d./]+|[\\p{XDigit}:./]*:[\\p{XDigit}.]*:[\\p{XDigit}:./]*")) {
-            return text;
+        var network = IpNetwork.parse(value).orElse(null);
+        if (network == null || network.version() == 4) {
+            return value;
         }
-        // Ansible normalizes the address. An address with one gap and no two zero groups in a row is already normal.
-        var groups =
-                Stream.of(text.split(":", -1)).filter(group -> !group.isEmpty()).toList();
-        boolean isComplete = text.matches("\\w+(:\\w+){7}")
-                || (groups.size() < 7 && text.matches("(\\w+(:\\w+)*)?::(\\w+(:\\w+)*)?"));
-        if (isComplete
-                && groups.stream().allMatch(group -> group.matches("0|[1-9a-f][0-9a-f]{0,3}"))
-                && !text.matches(".*(\\b0:0|\\b0::|::0).*|::.+:.*")) {
-            return "[" + text + "]";
-        }
-        throw unsupported("ipwrap for an address that is not in its canonical form");
+        return "[" + network.format(network.address()) + "]" + (network.hasPrefix() ? "/" + network.prefix() : "");
     }
 
-    private static Object query(String text, String query) {
-        var parsed = IPV4.matcher(text);
-        if (!parsed.matches()) {
-            if (text.isEmpty() || text.matches("[\\w.-]*[g-wyzG-WYZ][\\w.-]*")) {
-                return false;
-            }
-            throw unsupported("ipaddr for a value other than an IPv4 address, an IPv4 network or a host name");
+    private static Object select(String filter, Object value, String query) {
+        if (Values.isSequence(value)) {
+            var results = Values.mapItems(value, item -> select(filter, item, query));
+            results.removeIf(result -> !isTrue(result));
+            return results;
         }
-        long address = Stream.of(parsed.group(1).split("\\."))
-                .mapToLong(Long::parseLong)
-                .reduce(0, (high, low) -> (high << 8) | low);
-        long prefix = parsed.group(2) == null ? 32 : Long.parseLong(parsed.group(2));
-        long size = 1L << (32 - prefix);
-        long network = address & -size;
-        if (query.matches("-?\\d{1,10}") && size > 1) {
-            long index = Long.parseLong(query);
-            return index < -size || index >= size ? false : format(network + Math.floorMod(index, size)) + "/" + prefix;
+        var network = IpNetwork.parse(value).orElse(null);
+        if (network == null || !(filter.equals("ipaddr") || filter.equals("ipv" + network.version()))) {
+            return false;
         }
+        if (query.matches("-?\\d{1,39}")) {
+            return network.prefix() == network.bits()
+                    ? describe(network, "")
+                    : network.findAddress(new BigInteger(query))
+                            .<Object>map(network::formatWithPrefix)
+                            .orElse(false);
+        }
+        var range = IpNetwork.parse(query);
+        if (range.isPresent()) {
+            return range.get().contains(network) ? value : NONE;
+        }
+        return describe(network, query);
+    }
+
+    private static Object describe(IpNetwork network, String query) {
+        var address = network.address();
+        int hostBits = network.bits() - network.prefix();
+        boolean isNetwork = hostBits > 0 && address.equals(network.first());
+        // Both addresses of a point-to-point network belong to hosts (RFC 3021).
+        boolean hasBroadcast = hostBits > 1;
         return switch (query) {
-            case "" -> text;
-            case "address" -> size <= 2 || address != network ? format(address) : NONE;
-            case "net" -> size > 1 && address == network ? text : NONE;
-            case "network" -> format(network);
-            case "netmask" -> format(-size);
-            case "broadcast" -> size > 2 ? format(network + size - 1) : NONE;
-            case "prefix" -> prefix;
-            case "size" -> size;
+            case "" -> network.hasPrefix() ? network.formatWithPrefix(address) : network.format(address);
+            case "bool" -> true;
+            case "address", "ip" ->
+                isNetwork && hasBroadcast && network.version() == 4 ? NONE : network.format(address);
+            case "host" -> isNetwork && hasBroadcast ? NONE : network.formatWithPrefix(address);
+            case "host/prefix", "address/prefix" ->
+                hasBroadcast && (isNetwork || address.equals(network.last()))
+                        ? false
+                        : network.formatWithPrefix(address);
+            case "cidr" -> network.formatWithPrefix(address);
+            case "net" -> isNetwork ? network.formatWithPrefix(address) : NONE;
+            case "subnet", "network/prefix" -> network.formatWithPrefix(network.first());
+            case "network" -> network.format(network.first());
+            case "netmask" -> network.netmask();
+            case "broadcast" -> hasBroadcast ? network.format(network.last()) : NONE;
+            case "prefix" -> (long) network.prefix();
+            case "size" -> hostBits < Long.SIZE - 1 ? (Object) network.size().longValueExact() : network.size();
+            case "type" -> isNetwork ? "network" : "address";
+            case "version" -> network.version();
+            case "first_usable", "last_usable" -> {
+                if (!network.hasPrefix()) {
+                    throw invalid(query + " needs a network");
+                }
+                var reserved = hasBroadcast ? BigInteger.ONE : BigInteger.ZERO;
+                yield hostBits == 0
+                        ? NONE
+                        : network.format(
+                                query.equals("first_usable")
+                                        ? network.first().add(reserved)
+                                        : network.last().subtract(reserved));
+            }
             default -> throw unsupported("ipaddr('" + query + "')");
         };
-    }
-
-    private static String format(long address) {
-        return IntStream.of(24, 16, 8, 0)
-                .mapToObj(shift -> String.valueOf((address >> shift) & 0xff))
-                .collect(Collectors.joining("."));
     }
 }

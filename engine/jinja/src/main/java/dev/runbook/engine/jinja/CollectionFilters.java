@@ -61,7 +61,7 @@ final class CollectionFilters {
                 (value, arguments) -> sort(toList(value), arguments.takeFlag("reverse"), takeSortKey(arguments));
             case "dictsort" -> CollectionFilters::sortMapping;
             case "unique" -> CollectionFilters::removeDuplicates;
-            case "union", "intersect", "difference" ->
+            case "union", "intersect", "difference", "symmetric_difference" ->
                 (value, arguments) -> combineSets(name, value, arguments.take("b"));
             case "map" -> CollectionFilters::map;
             case "select", "reject", "selectattr", "rejectattr" -> (value, arguments) -> select(name, value, arguments);
@@ -79,6 +79,11 @@ final class CollectionFilters {
                     return (more instanceof List ? toList(more) : List.of(more))
                             .stream().reduce(first, Members::getItem);
                 };
+            case "items" -> (value, _) -> Members.listItems(value);
+            case "random" -> PythonRandom::choose;
+            case "shuffle" -> PythonRandom::shuffle;
+            case "json_query", "community.general.json_query" ->
+                (value, arguments) -> JsonQuery.search(value, asString(arguments.take("expr")));
             case "combine" -> CollectionFilters::combine;
             case "dict2items" -> CollectionFilters::toItems;
             case "items2dict" -> CollectionFilters::fromItems;
@@ -112,7 +117,7 @@ final class CollectionFilters {
                 key -> foldCase(key, isCaseSensitive));
     }
 
-    private static Object foldCase(Object value, boolean isCaseSensitive) {
+    static Object foldCase(Object value, boolean isCaseSensitive) {
         return !isCaseSensitive && (value instanceof String || value instanceof Secret)
                 ? asString(value).toLowerCase(Locale.ROOT)
                 : value;
@@ -171,6 +176,9 @@ final class CollectionFilters {
         var others = toList(right);
         if (operation.equals("union")) {
             items.addAll(others);
+        } else if (operation.equals("symmetric_difference")) {
+            items.addAll(others);
+            items.removeIf(item -> Operators.contains(toList(left), item) && Operators.contains(others, item));
         } else {
             items.removeIf(item -> Operators.contains(others, item) == operation.equals("difference"));
         }
@@ -218,7 +226,7 @@ final class CollectionFilters {
         return flat;
     }
 
-    private static List<Object> takeOperands(Object first, Arguments arguments) {
+    static List<Object> takeOperands(Object first, Arguments arguments) {
         var operands = arguments.takeAllPositional();
         operands.addFirst(first);
         return operands;
@@ -247,27 +255,49 @@ final class CollectionFilters {
     private static Object combine(Object value, Arguments arguments) {
         var mappings = flatten(takeOperands(value, arguments), 1, true);
         boolean isRecursive = arguments.takeFlag("recursive");
+        var listMerge = asString(arguments.take("list_merge", "replace"));
+        if (!listMerge.matches("replace|keep|(append|prepend)(_rp)?")) {
+            throw invalid("list_merge must be replace, keep, append, prepend, append_rp or prepend_rp");
+        }
         // The direction matters if a key is a mapping in the first and third operand, but not in the second.
         return mappings.reversed().stream()
-                .reduce((high, low) -> merge(asMap(low), asMap(high), isRecursive))
+                .reduce((high, low) -> merge(asMap(low), asMap(high), isRecursive, listMerge))
                 .orElseGet(LinkedHashMap::new);
     }
 
-    private static Object merge(Map<Object, Object> low, Map<Object, Object> high, boolean isRecursive) {
+    private static Object merge(
+            Map<Object, Object> low, Map<Object, Object> high, boolean isRecursive, String listMerge) {
         for (var value :
                 Stream.concat(low.values().stream(), high.values().stream()).toList()) {
             if (value instanceof JinjaValue.Undefined(var failure)) {
                 throw invalid("cannot combine mappings in which " + failure.reason());
             }
         }
-        var merged = new LinkedHashMap<>(areEqual(low, high) ? high : low);
+        if (areEqual(low, high)) {
+            return new LinkedHashMap<>(high);
+        }
+        var merged = new LinkedHashMap<>(low);
         high.forEach((key, value) -> merged.merge(
                 key,
                 value,
                 (old, _) -> isRecursive && old instanceof Map && value instanceof Map
-                        ? merge(asMap(old), asMap(value), true)
-                        : value));
+                        ? merge(asMap(old), asMap(value), true, listMerge)
+                        : mergeLists(old, value, listMerge)));
         return merged;
+    }
+
+    private static Object mergeLists(Object low, Object high, String mode) {
+        if (mode.equals("replace") || !(low instanceof List && high instanceof List)) {
+            return high;
+        }
+        var items = toList(low);
+        if (mode.endsWith("_rp")) {
+            items.removeIf(item -> Operators.contains(high, item));
+        }
+        if (!mode.equals("keep")) {
+            items.addAll(mode.startsWith("append") ? items.size() : 0, toList(high));
+        }
+        return items;
     }
 
     private static Object toItems(Object value, Arguments arguments) {

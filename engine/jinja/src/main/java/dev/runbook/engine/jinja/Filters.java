@@ -29,6 +29,8 @@ final class Filters {
         return ScalarFilters.find(name)
                 .or(() -> TextFilters.find(name))
                 .or(() -> CollectionFilters.find(name))
+                .or(() -> GroupingFilters.find(name))
+                .or(() -> PathFilters.find(name))
                 .or(() -> AddressFilters.find(name));
     }
 

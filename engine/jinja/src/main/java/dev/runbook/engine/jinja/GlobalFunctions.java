@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /** The functions that every template can call. */
 final class GlobalFunctions {
-    static final Set<String> NAMES = Set.of("range", "dict", "namespace", "undef", "lookup");
+    static final Set<String> NAMES = Set.of("range", "dict", "namespace", "undef", "lookup", "now");
 
     /** The limit of Jinja's sandbox. */
     private static final int MAX_RANGE = 100_000;
@@ -39,7 +39,8 @@ final class GlobalFunctions {
                                 JinjaException.Kind.UNDEFINED,
                                 toText(arguments.take("hint", "a mandatory variable is not set")))));
                     case "lookup" -> new Callable(arguments -> lookUp(arguments, variables));
-                    case "query", "q", "now", "lipsum", "cycler", "joiner", "omit", "self", "varargs", "kwargs" ->
+                    case "now" -> new Callable(Dates::now);
+                    case "query", "q", "lipsum", "cycler", "joiner", "omit", "self", "varargs", "kwargs" ->
                         throw unsupported("\"" + name + "\"");
                     default -> null;
                 });

@@ -29,6 +29,9 @@ import java.util.function.Function;
 final class Interpreter {
     private static final int MAX_DEPTH = 80;
 
+    /** The variables of the innermost template that is being evaluated. */
+    private static final ScopedValue<Function<String, Object>> VARIABLES = ScopedValue.newInstance();
+
     /** The local variables of a template, a loop iteration or a macro call. */
     private record Frame(Map<String, Object> values, Optional<Frame> parent) {
         Frame enter() {
@@ -50,7 +53,10 @@ final class Interpreter {
     private final boolean isVariable;
 
     private final Function<String, Object> variables;
-    private final Map<String, Object> copies = new HashMap<>();
+
+    /** An included template shares the copies of the template that includes it. */
+    private Map<String, Object> copies = new HashMap<>();
+
     private final Set<Object> literals = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Object> macros = new HashSet<>();
     private int depth;
@@ -67,13 +73,24 @@ final class Interpreter {
 
     Object run(List<Statement> body) {
         try {
-            return new EvaluationGuard().run(() -> capture(body, new Frame(new HashMap<>(), Optional.empty())));
+            return new EvaluationGuard()
+                    .run(() -> ScopedValue.where(VARIABLES, variables)
+                            .call(() -> capture(body, new Frame(new HashMap<>(), Optional.empty()))));
         } catch (LimitExceededException e) {
             var failure = JinjaException.limitExceeded(e);
             throw current.map(token -> locate(failure, token)).orElse(failure).at(source.position());
         } catch (JinjaException e) {
             throw e.at(source.position());
         }
+    }
+
+    /** Returns the controller for a construct of the current template, or refuses the construct. */
+    static ControllerAccess getController(String construct) {
+        if (VARIABLES.isBound()
+                && VARIABLES.get().apply(ControllerAccess.VARIABLE) instanceof ControllerAccess access) {
+            return access;
+        }
+        throw unsupported(construct + " outside an Ansible task");
     }
 
     private Object capture(List<Statement> body, Frame frame) {
@@ -121,6 +138,7 @@ final class Interpreter {
             }
             case Statement.If(var condition, var then, var otherwise) ->
                 executeAll(isTrue(evaluate(condition, frame)) ? then : otherwise, frame, output);
+            case Statement.Include include -> executeInclude(include, frame, output);
             case Statement.For loop -> executeLoop(loop, frame, output);
             case Statement.Assignment(var target, var value) -> assign(target, evaluate(value, frame), frame);
             case Statement.With(var assignments, var body) -> {
@@ -140,6 +158,32 @@ final class Interpreter {
                 macros.add(macro);
                 frame.values().put(name, macro);
             }
+        }
+    }
+
+    private void executeInclude(Statement.Include include, Frame frame, Output output) {
+        var controller = getController("the tag {% include %}");
+        var names = evaluate(include.names(), frame);
+        for (var name : Values.isSequence(names) ? toList(names) : List.of(names)) {
+            var found = controller.findTemplate(Values.asString(name));
+            if (found.isEmpty()) {
+                continue;
+            }
+            if (source.text().startsWith(Lexer.HEADER)
+                    || found.get().source().text().startsWith(Lexer.HEADER)) {
+                throw unsupported("{% include %} together with a #jinja2 header");
+            }
+            if (depth >= MAX_DEPTH) {
+                throw unsupported("recursion of more than " + MAX_DEPTH + " levels");
+            }
+            var inner = new Interpreter(found.get().source(), false, variables);
+            inner.depth = depth + 1;
+            inner.copies = copies;
+            inner.executeAll(found.get().parseAsIncluded(), frame.enter(), output);
+            return;
+        }
+        if (!include.mayBeMissing()) {
+            throw invalid("cannot find the included template " + Values.toText(names));
         }
     }
 

@@ -83,6 +83,15 @@ public final class JinjaTemplate {
         return template;
     }
 
+    Scalar source() {
+        return source;
+    }
+
+    /** Returns the statements for an {@code include} tag. Unlike a whole template, they lose the last line break. */
+    List<Statement> parseAsIncluded() {
+        return new Parser(source, tokens).parseBody();
+    }
+
     private Optional<Term> findSoleTerm() {
         return body.size() == 1 && body.getFirst() instanceof Statement.Located(var _, Statement.Output(var term))
                 ? Optional.of(term)

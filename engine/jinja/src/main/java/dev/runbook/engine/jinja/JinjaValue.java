@@ -1,6 +1,8 @@
 package dev.runbook.engine.jinja;
 
 import dev.runbook.api.model.SecretText;
+import java.time.Duration;
+import java.time.LocalDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -42,6 +44,12 @@ public sealed interface JinjaValue {
 
     /** The result of {@code range}, which can be iterated but not printed. */
     record Range(List<Object> items) implements JinjaValue {}
+
+    /** Python's {@code datetime} without a time zone. */
+    record DateTime(LocalDateTime time) implements JinjaValue {}
+
+    /** The difference of two {@link DateTime} values. */
+    record TimeDelta(Duration length) implements JinjaValue {}
 
     /** A macro, a built-in function or a bound method. */
     record Callable(Function<Arguments, Object> body) implements JinjaValue {

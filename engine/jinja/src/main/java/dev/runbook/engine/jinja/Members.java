@@ -77,6 +77,10 @@ final class Members {
         return switch (owner) {
             case Map<?, ?> map -> LazyMap.lookUp(map, key);
             case Attributes(var values) -> LazyMap.lookUp(values, key);
+            case Tuple(GroupingFilters.Group group)
+            when GroupingFilters.Group.NAMES.contains(key) -> group.get(GroupingFilters.Group.NAMES.indexOf(key));
+            case JinjaValue.DateTime(var time) -> Dates.getAttribute(time, toText(key));
+            case JinjaValue.TimeDelta(var length) -> Dates.getAttribute(length, toText(key));
             case Secret _ -> throw SecretValues.createMisuseError();
             default -> Undefined.of("attribute \"" + key + "\" of " + typeName(owner));
         };

@@ -15,6 +15,7 @@ import dev.runbook.engine.jinja.JinjaValue.Secret;
 import dev.runbook.engine.jinja.JinjaValue.Tuple;
 import dev.runbook.engine.jinja.JinjaValue.Undefined;
 import java.math.RoundingMode;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,11 @@ final class Operators {
         }
         if (operator.equals("*") && Values.isNumber(left) != Values.isNumber(right)) {
             return Values.isNumber(left) ? repeat(right, asLong(left)) : repeat(left, asLong(right));
+        }
+        if (operator.equals("-")
+                && left instanceof JinjaValue.DateTime(var end)
+                && right instanceof JinjaValue.DateTime(var start)) {
+            return new JinjaValue.TimeDelta(Duration.between(start, end));
         }
         return calculate(operator, left, right);
     }

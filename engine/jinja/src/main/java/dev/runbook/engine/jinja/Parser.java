@@ -2,6 +2,7 @@ package dev.runbook.engine.jinja;
 
 import static dev.runbook.engine.jinja.JinjaException.invalid;
 import static dev.runbook.engine.jinja.JinjaException.unsupported;
+import static dev.runbook.engine.jinja.JinjaType.STRING;
 import static dev.runbook.engine.jinja.Values.NONE;
 
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
@@ -87,7 +88,8 @@ final class Parser {
                 accept(name);
                 yield new Statement.With(List.of(), body);
             }
-            case "include", "import", "from", "extends", "call", "autoescape", "do", "break", "continue" ->
+            case "include" -> parseInclude();
+            case "import", "from", "extends", "call", "autoescape", "do", "break", "continue" ->
                 throw locate(unsupported("the tag {% " + tag.text() + " %}"), tag);
             default -> throw locate(invalid("unexpected tag \"" + tag.text() + "\""), tag);
         };
@@ -144,6 +146,21 @@ final class Parser {
         var value = parseFilters(new Term.Capture(body));
         body.addAll(parseBlock("endset"));
         return new Statement.Assignment(target, value);
+    }
+
+    private Statement parseInclude() {
+        var names = parseExpression();
+        boolean mayBeMissing = accept("ignore");
+        if (mayBeMissing) {
+            expect("missing");
+        }
+        if (isAt("without")) {
+            throw locate(unsupported("an include without context"), peek());
+        }
+        if (accept("with")) {
+            expect("context");
+        }
+        return new Statement.Include(names, mayBeMissing);
     }
 
     private Statement parseWith() {

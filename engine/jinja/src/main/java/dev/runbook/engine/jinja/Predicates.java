@@ -11,17 +11,27 @@ import static dev.runbook.engine.jinja.Values.toList;
 import static dev.runbook.engine.jinja.Values.toText;
 
 import dev.runbook.api.model.EvaluationGuard;
+import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.jinja.JinjaValue.Undefined;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** The tests that follow {@code is}. */
 final class Predicates {
     private static final Pattern VERSION_PART = Pattern.compile("\\d+|[a-z]+|[^\\da-z.]+");
+
+    private static final Pattern URI_START = Pattern.compile("(?:([A-Za-z][A-Za-z0-9+.-]*):)?(//[^/?#])?");
+    private static final Pattern STRICT_VERSION = Pattern.compile("(\\d+)\\.(\\d+)(?:\\.(\\d+))?([ab]\\d+)?");
+    private static final Pattern SEMANTIC_VERSION = Pattern.compile(
+            "(0|[1-9]\\d*)\\.(0|[1-9]\\d*)\\.(0|[1-9]\\d*)(?:-([\\p{Alnum}.-]+))?(?:\\+[\\p{Alnum}.-]+)?");
 
     private Predicates() {}
 
@@ -31,8 +41,14 @@ final class Predicates {
             case "undefined" -> (value, _) -> value instanceof Undefined;
             case "none" -> (value, _) -> value == NONE;
             case "true", "false" -> (value, _) -> value.equals(Boolean.valueOf(name));
-            case "truthy" -> (value, _) -> isTrue(value);
-            case "falsy" -> (value, _) -> !isTrue(value);
+            case "truthy" -> Predicates::isTruthy;
+            case "falsy" -> (value, arguments) -> !isTruthy(value, arguments);
+            case "nan", "isnan" -> (value, _) -> value instanceof Double number && number.isNaN();
+            case "lower" -> (value, _) -> hasOnlyCase(toText(value), Character::isLowerCase, Character::isUpperCase);
+            case "upper" -> (value, _) -> hasOnlyCase(toText(value), Character::isUpperCase, Character::isLowerCase);
+            case "uri", "url" ->
+                (value, arguments) -> isUri(value, arguments.take("schemes", NONE), name.equals("url"));
+            case "urn" -> (value, _) -> isUri(value, List.of("urn"), false);
             case "boolean" -> (value, _) -> value instanceof Boolean;
             case "integer" -> (value, _) -> JinjaType.of(value) == JinjaType.INTEGER;
             case "float" -> (value, _) -> value instanceof Double;
@@ -63,8 +79,8 @@ final class Predicates {
                     "ge",
                     "in" -> (value, arguments) -> Operators.holds(name, value, arguments.take("other"));
             case "contains" -> (value, arguments) -> Operators.contains(value, arguments.take("value"));
-            case "subset" -> (value, arguments) -> containsAll(arguments.take("b"), value);
-            case "superset" -> (value, arguments) -> containsAll(value, arguments.take("b"));
+            case "subset", "issubset" -> (value, arguments) -> containsAll(arguments.take("b"), value);
+            case "superset", "issuperset" -> (value, arguments) -> containsAll(value, arguments.take("b"));
             case "any" -> (value, _) -> toList(value).stream().anyMatch(Values::isTrue);
             case "all" -> (value, _) -> toList(value).stream().allMatch(Values::isTrue);
             case "match", "search", "regex" ->
@@ -81,10 +97,33 @@ final class Predicates {
                 (value, _) ->
                         readFlag(value, name.startsWith("c") ? "changed" : name.startsWith("f") ? "failed" : "skipped");
             case "succeeded", "success", "successful" -> (value, _) -> !isTrue(readFlag(value, "failed"));
+            case "unreachable" -> (value, _) -> isTrue(readFlag(value, name));
+            case "reachable" -> (value, _) -> !isTrue(readFlag(value, "unreachable"));
             case "version", "version_compare" -> Predicates::compareVersions;
             default -> null;
         };
-        return Optional.ofNullable(test);
+        return Optional.ofNullable(test).or(() -> PathFilters.findTest(name));
+    }
+
+    private static boolean isTruthy(Object value, Arguments arguments) {
+        return arguments.takeFlag("convert_bool") && value instanceof String
+                ? ModuleArguments.parseBoolean(value).orElse(isTrue(value))
+                : isTrue(value);
+    }
+
+    private static boolean hasOnlyCase(String text, IntPredicate wanted, IntPredicate other) {
+        return text.codePoints().anyMatch(wanted) && text.codePoints().noneMatch(other.or(Character::isTitleCase));
+    }
+
+    private static boolean isUri(Object value, Object schemes, boolean needsHost) {
+        var start = URI_START
+                .matcher(asString(value).stripLeading())
+                .results()
+                .findFirst()
+                .orElseThrow();
+        var scheme = Objects.requireNonNullElse(start.group(1), "").toLowerCase(Locale.ROOT);
+        return (!isTrue(schemes) || Operators.contains(schemes, scheme))
+                && (!needsHost || start.group(2) != null || scheme.equals("file"));
     }
 
     /** Reads a flag from the registered result of a task. */
@@ -106,17 +145,48 @@ final class Predicates {
         return Values.mapItems(items, Values::asKey).stream().allMatch(item -> Operators.contains(all, item));
     }
 
-    /** Compares versions as Python's {@code LooseVersion} does. */
     private static boolean compareVersions(Object value, Arguments arguments) {
-        var other = parseVersion(arguments.take("version"));
+        var other = arguments.take("version");
         var operator = asString(arguments.take("operator", "eq"));
+        boolean isStrict = arguments.takeFlag("strict");
+        var type = isStrict
+                ? "strict"
+                : asString(arguments.takeOptional("version_type").orElse("loose"));
         return Operators.holds(
                 Map.of("=", "==", "<>", "!=").getOrDefault(operator, operator),
-                (long) compare(parseVersion(value), other),
+                (long) compare(parseVersion(value, type), parseVersion(other, type)),
                 0L);
     }
 
-    private static List<Object> parseVersion(Object version) {
+    /** Returns a list that sorts as the version does. */
+    private static List<Object> parseVersion(Object version, String type) {
+        if (type.equals("loose")) {
+            return parseLooseVersion(version);
+        }
+        if (!type.matches("strict|semver|semantic")) {
+            throw unsupported("the version type \"" + type + "\"");
+        }
+        var parts = (type.equals("strict") ? STRICT_VERSION : SEMANTIC_VERSION).matcher(toText(version));
+        if (!parts.matches()) {
+            throw invalid("the value is not a version of the type " + type);
+        }
+        var key = new ArrayList<Object>();
+        for (int group = 1; group <= 3; group++) {
+            key.add(new BigInteger(Objects.requireNonNullElse(parts.group(group), "0")));
+        }
+        var prerelease = parts.group(4);
+        // A release follows its prereleases, in which numbers precede words.
+        key.add(prerelease == null);
+        if (prerelease != null) {
+            for (var word : prerelease.split(type.equals("strict") ? "(?<=[ab])" : "\\.", -1)) {
+                key.add(word.matches("\\d+") ? List.of(0L, new BigInteger(word)) : List.of(1L, word));
+            }
+        }
+        return key;
+    }
+
+    /** Splits a version as Python's {@code LooseVersion} does. */
+    private static List<Object> parseLooseVersion(Object version) {
         if (!isTrue(version)) {
             throw invalid("the version is empty");
         }

@@ -2,6 +2,7 @@ package dev.runbook.engine.jinja;
 
 import static dev.runbook.engine.jinja.JinjaException.invalid;
 import static dev.runbook.engine.jinja.JinjaException.unsupported;
+import static dev.runbook.engine.jinja.JinjaType.DECIMAL;
 import static dev.runbook.engine.jinja.Values.NONE;
 import static dev.runbook.engine.jinja.Values.areEqual;
 import static dev.runbook.engine.jinja.Values.asInt;
@@ -17,6 +18,7 @@ import java.math.RoundingMode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -25,6 +27,10 @@ import java.util.regex.Pattern;
 final class ScalarFilters {
     private static final Pattern DECIMAL = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
     private static final int MAX_PRECISION = 15;
+    private static final Pattern SIZE = Pattern.compile("(\\d*\\.?\\d+)\\s*([A-Za-z]+)?\\s*");
+    private static final String SIZE_UNITS = "BKMGTPEZY";
+    private static final List<String> SIZE_PREFIXES =
+            List.of("", "kilo", "mega", "giga", "tera", "peta", "exa", "zeta", "yotta");
 
     private ScalarFilters() {}
 
@@ -81,6 +87,23 @@ final class ScalarFilters {
                 (value, _) -> value instanceof Double number
                         ? (Object) Math.abs(number)
                         : (Object) Math.absExact(asLong(value));
+            case "pow" ->
+                (value, arguments) ->
+                        requireFinite(Math.pow(Values.asDouble(value), Values.asDouble(arguments.take("y"))));
+            case "root" ->
+                (value, arguments) -> requireFinite(Math.pow(
+                        Values.asDouble(value), requireFinite(1 / Values.asDouble(arguments.take("base", 2L)))));
+            case "log" ->
+                (value, arguments) -> {
+                    double base = Values.asDouble(arguments.take("base", Math.E));
+                    double number = Values.asDouble(value);
+                    return requireFinite(
+                            base == 10 ? Math.log10(number) : Math.log(number) / requireFinite(Math.log(base)));
+                };
+            case "human_readable" -> ScalarFilters::formatSize;
+            case "human_to_bytes" -> ScalarFilters::parseSize;
+            case "to_datetime" -> Dates::parse;
+            case "strftime" -> Dates::formatEpoch;
             case "round" -> ScalarFilters::round;
             default -> null;
         };
@@ -122,5 +145,49 @@ final class ScalarFilters {
             case "floor" -> Math.floor(number * scale) / scale + 0.0;
             default -> throw invalid("the rounding method must be common, ceil or floor");
         };
+    }
+
+    private static double requireFinite(double number) {
+        if (!Double.isFinite(number)) {
+            throw invalid("the result is not a finite number");
+        }
+        return number;
+    }
+
+    private static Object formatSize(Object value, Arguments arguments) {
+        double size = Values.asDouble(value);
+        var noun = arguments.takeFlag("isbits") ? "bits" : "Bytes";
+        var unit = arguments.takeOptional("unit").map(Values::asString);
+        int power = SIZE_UNITS.length() - 1;
+        while (power > 0
+                && (unit.isPresent()
+                        ? !unit.get().equalsIgnoreCase(SIZE_UNITS.substring(power, power + 1))
+                        : size < Math.pow(1024, power))) {
+            power--;
+        }
+        return PythonFormat.formatWithPercent(
+                "%.2f %s",
+                JinjaValue.Tuple.of(
+                        size / Math.pow(1024, power),
+                        power == 0 ? noun : SIZE_UNITS.charAt(power) + noun.substring(0, 1)));
+    }
+
+    private static Object parseSize(Object value, Arguments arguments) {
+        var defaultUnit = asString(arguments.takeOptional("default_unit").orElse("B"));
+        boolean isBits = arguments.takeFlag("isbits");
+        var size = SIZE.matcher(toText(value));
+        if (size.matches()) {
+            var unit = Objects.requireNonNullElse(size.group(2), defaultUnit);
+            for (int power = 0; power < SIZE_UNITS.length(); power++) {
+                var letter = SIZE_UNITS.substring(power, power + 1);
+                if (unit.equalsIgnoreCase(letter)
+                        || (power > 0 && unit.equals(letter + (isBits ? "b" : "B")))
+                        || unit.equalsIgnoreCase(SIZE_PREFIXES.get(power) + (isBits ? "bit" : "byte"))) {
+                    return Values.toDecimal(Math.rint(Double.parseDouble(size.group(1)) * Math.pow(1024, power)))
+                            .longValueExact();
+                }
+            }
+        }
+        throw invalid("human_to_bytes needs a size such as 512M or 2 GB");
     }
 }

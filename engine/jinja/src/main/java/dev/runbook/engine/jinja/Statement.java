@@ -15,6 +15,9 @@ sealed interface Statement {
     record For(Term target, Term items, Term condition, List<Statement> body, List<Statement> otherwise)
             implements Statement {}
 
+    /** Prints the first template of {@code names} that exists. */
+    record Include(Term names, boolean mayBeMissing) implements Statement {}
+
     record Assignment(Term target, Term value) implements Statement {}
 
     record With(List<Assignment> assignments, List<Statement> body) implements Statement {}

@@ -59,7 +59,8 @@ public final class TemplateChecker {
             MAPPING, Members.parseNames("combine items2dict"),
             ANY, Members.parseNames("""
                 default mandatory ternary int float abs round first last reverse sum min max extract from_json
-                regex_search urlsplit ipaddr ipwrap
+                regex_search urlsplit ipaddr ipwrap json_query from_yaml from_yaml_all to_datetime strftime path_join
+                splitext human_readable human_to_bytes subelements groupby
                 """));
 
     private static final String REFERENCE_HINT = "docs/reference/templates.md lists the supported constructs";
@@ -109,6 +110,7 @@ public final class TemplateChecker {
                     checkScope(() -> checkBody(branch)).forEach(name -> locals.putIfAbsent(name, false));
                 }
             }
+            case Statement.Include include -> check(include.names());
             case Statement.For loop -> {
                 check(loop.items());
                 checkScope(() -> {

@@ -10,6 +10,8 @@ import static dev.runbook.engine.jinja.Values.toText;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.runbook.engine.jinja.JinjaValue.Tuple;
+import java.net.URL;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -19,6 +21,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,6 +35,8 @@ final class TextFilters {
                     + "(?<path>/[^?#\\s]*)?(?:\\?(?<query>[^#\\s]*))?(?:#(?<fragment>\\S*))?");
     private static final Map<String, String> HASHES =
             Map.of("md5", "MD5", "sha1", "SHA-1", "sha256", "SHA-256", "sha384", "SHA-384", "sha512", "SHA-512");
+
+    private static final String ANSIBLE_UUID_NAMESPACE = "361e6d51-faec-444a-9079-341386da8e2e";
 
     private TextFilters() {}
 
@@ -86,6 +91,18 @@ final class TextFilters {
             case "to_json" -> JsonFilters::toJson;
             case "to_nice_json" -> JsonFilters::toNiceJson;
             case "from_json" -> (value, _) -> JsonFilters.parse(asString(value));
+            case "from_yaml" -> (value, _) -> YamlFilters.parse(value);
+            case "from_yaml_all" -> (value, _) -> YamlFilters.parseAll(value);
+            case "urldecode" ->
+                (value, _) -> URLDecoder.decode(asString(value).replaceAll("%(?!\\p{XDigit}{2})", "%25"), UTF_8);
+            case "to_uuid" -> TextFilters::createUuid;
+            case "center" -> TextFilters::center;
+            case "truncate" -> TextFilters::truncate;
+            case "wordcount" ->
+                (value, _) -> Pattern.compile("[\\p{L}\\p{N}_]+")
+                        .matcher(toText(value))
+                        .results()
+                        .count();
             case "to_yaml" -> YamlEmitter::toYaml;
             case "to_nice_yaml" -> YamlEmitter::toNiceYaml;
             default -> null;
@@ -159,13 +176,56 @@ final class TextFilters {
         }
     }
 
-    private static String hash(Object value, String algorithm) {
+    static String hash(Object value, String algorithm) {
+        return HexFormat.of()
+                .formatHex(createDigest(algorithm).digest(toText(value).getBytes(UTF_8)));
+    }
+
+    private static MessageDigest createDigest(String algorithm) {
         try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance(HASHES.getOrDefault(algorithm, ""))
-                            .digest(toText(value).getBytes(UTF_8)));
+            return MessageDigest.getInstance(HASHES.getOrDefault(algorithm, ""));
         } catch (NoSuchAlgorithmException _) {
             throw unsupported("the hash algorithm \"" + algorithm + "\"");
         }
+    }
+
+    /** Creates a UUID of version 5 (RFC 9562). The JDK only has version 3. */
+    private static Object createUuid(Object value, Arguments arguments) {
+        var namespace =
+                asString(arguments.take("namespace", ANSIBLE_UUID_NAMESPACE)).replace("-", "");
+        if (!namespace.matches("\\p{XDigit}{32}")) {
+            throw invalid("the namespace of to_uuid must be a UUID");
+        }
+        var digest = createDigest("sha1");
+        digest.update(HexFormat.of().parseHex(namespace));
+        var bits = ByteBuffer.wrap(digest.digest(toText(value).getBytes(UTF_8)));
+        return new UUID((bits.getLong() & ~0xf000L) | 0x5000L, (bits.getLong() & (-1L >>> 2)) | Long.MIN_VALUE)
+                .toString();
+    }
+
+    private static Object center(Object value, Arguments arguments) {
+        var text = toText(value);
+        int width = asInt(arguments.take("width", 80L));
+        var padding = StringMethods.createPadding(text, width, " ");
+        // Python puts an odd space on the left only if the width is odd.
+        int left = padding.length() / 2 + (padding.length() & width & 1);
+        return padding.substring(0, left) + text + padding.substring(left);
+    }
+
+    private static Object truncate(Object value, Arguments arguments) {
+        var text = asString(value);
+        int length = asInt(arguments.take("length", 255L));
+        boolean splitsWords = arguments.takeFlag("killwords");
+        var end = asString(arguments.take("end", "..."));
+        long leeway = asLong(arguments.takeOptional("leeway").orElse(5L));
+        int room = length - end.codePointCount(0, end.length());
+        if (room < 0 || leeway < 0) {
+            throw invalid("the length or the leeway of truncate is too small");
+        }
+        if (text.codePointCount(0, text.length()) - length <= leeway) {
+            return text;
+        }
+        var kept = text.substring(0, text.offsetByCodePoints(0, room));
+        return (splitsWords || !kept.contains(" ") ? kept : kept.substring(0, kept.lastIndexOf(' '))) + end;
     }
 }

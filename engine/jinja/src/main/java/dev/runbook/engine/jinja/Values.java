@@ -77,6 +77,8 @@ public final class Values {
         return switch (value) {
             case Tuple _ -> "a tuple";
             case Range _ -> "a range";
+            case JinjaValue.DateTime _ -> "a date";
+            case JinjaValue.TimeDelta _ -> "a difference of dates";
             case Callable _ -> "a function";
             case JinjaValue.None _ -> "none";
             default -> JinjaType.of(value).describe();
@@ -86,6 +88,7 @@ public final class Values {
     public static boolean isTrue(Object value) {
         return switch (requireDefined(value)) {
             case Boolean flag -> flag;
+            case JinjaValue.TimeDelta(var length) -> !length.isZero();
             case Number number -> number.doubleValue() != 0;
             case String text -> !text.isEmpty();
             case Map<?, ?> map -> !map.isEmpty();
@@ -107,6 +110,9 @@ public final class Values {
     /** Returns the result of Python's {@code str}. */
     public static String toText(Object value) {
         EvaluationGuard.checkpoint();
+        if (value instanceof JinjaValue.DateTime(var time)) {
+            return Dates.formatIso(time, " ");
+        }
         return value instanceof String text ? text : PythonFormat.formatLiteral(value);
     }
 
@@ -187,10 +193,13 @@ public final class Values {
     /** Converts a value that leaves a template. Ansible requires all parts to be defined, and turns tuples into lists. The value of a variable may contain a mapping that cannot be listed, such as an entry of {@code hostvars}. */
     static Object toOutput(Object value, boolean isVariable) {
         return switch (requireDefined(value)) {
+            case Tuple(GroupingFilters.Group _)
+            when !isVariable -> throw unsupported("printing a whole group of groupby");
             case List<?> _, Tuple _ -> mapItems(value, item -> toOutput(item, isVariable));
             case LazyMap lazy when isVariable && lazy.hasIncompleteKeys() -> lazy;
             case Map<?, ?> map -> new LinkedHashMap<>(LazyMap.transform(map, item -> toOutput(item, isVariable)));
-            case Range _, Callable _, Attributes _ -> throw unsupported("printing " + typeName(value));
+            case Range _, Callable _, Attributes _, JinjaValue.TimeDelta _, ControllerAccess _ ->
+                throw unsupported("printing " + typeName(value));
             default -> value;
         };
     }
@@ -239,6 +248,9 @@ public final class Values {
             return Double.isInfinite(sum)
                     ? Double.compare(asDouble(left), asDouble(right))
                     : toDecimal(left).compareTo(toDecimal(right));
+        }
+        if (left instanceof JinjaValue.DateTime(var first) && right instanceof JinjaValue.DateTime(var second)) {
+            return first.compareTo(second);
         }
         if (left instanceof Duration first && right instanceof Duration second) {
             return first.compareTo(second);

@@ -98,8 +98,9 @@ record Lookups(TaskScope scope) {
                         .map(text -> strips ? text.stripTrailing() : text);
             case "template" ->
                 streamNames(terms)
-                        .map(file -> files.readTemplate(files.locate("templates", file, scope.task, scope.play))
-                                .evaluate(scope::lookUp));
+                        .map(file -> files.locate("templates", file, scope.task, scope.play))
+                        .map(path ->
+                                files.readTemplate(path).evaluate(ControllerReads.enterTemplate(scope, path)::lookUp));
             case "fileglob" ->
                 streamNames(terms)
                         .flatMap(pattern -> files
@@ -117,11 +118,10 @@ record Lookups(TaskScope scope) {
     }
 
     private Object readEnvironment(String name, Object fallback) {
-        var files = scope.expansion.files;
-        var found = files.readOnce(
-                "env " + name,
-                () -> Stream.ofNullable(files.environment.ansible().get(name)).toList());
-        return found.isEmpty() ? fallback : found.getFirst();
+        return new ControllerReads(scope, Optional.empty())
+                .readEnvironment(name)
+                .map(Object.class::cast)
+                .orElse(fallback);
     }
 
     private static Stream<String> streamNames(List<Object> terms) {

@@ -195,7 +195,8 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
             files.requireUnencrypted(path);
             return path + (name.endsWith("/") ? "/" : "");
         }
-        var variables = scope.with(Map.of("template_path", name, "template_fullpath", path.toString()));
+        var variables = ControllerReads.enterTemplate(scope, path)
+                .with(Map.of("template_path", name, "template_fullpath", path.toString()));
         var template = files.readTemplate(path);
         try {
             return new RenderedTemplate(

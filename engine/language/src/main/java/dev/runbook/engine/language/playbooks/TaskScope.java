@@ -358,6 +358,7 @@ final class TaskScope implements PrivateValues {
         return Optional.ofNullable(
                 switch (name) {
                     case "inputs", "run", "steps" -> findNamespace(name).orElse(null);
+                    case ControllerReads.VARIABLE -> new ControllerReads(this, Optional.empty());
                     case "lookup", "query", "q" -> new Lookups(this).createFunction(!name.equals("lookup"));
                     case "ansible_failed_task", "ansible_failed_result" -> orUndefined(name, Optional.empty());
                     case "ansible_managed" -> expansion.files.findSetting(name).orElse("Ansible managed");

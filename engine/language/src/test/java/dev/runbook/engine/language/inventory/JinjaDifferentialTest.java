@@ -1,5 +1,13 @@
 package dev.runbook.engine.language.inventory;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.AnsibleBinary;
+import dev.runbook.LocalBinaries;
+import dev.runbook.Repository;
+import dev.runbook.engine.formats.yaml.YamlDocument;
+import dev.runbook.engine.jinja.JinjaTemplate;
+import dev.runbook.engine.jinja.TemplateChecker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -40,6 +49,35 @@ class JinjaDifferentialTest {
                 TemplateComparison.compare(
                         TemplateComparison.RESOURCES.resolve("hosts.yml"), List.of(), templates, scratch),
                 0.95);
+    }
+
+    @Test
+    void implementsEveryBuiltInFilterAndTestOrDocumentsWhyNot() throws Exception {
+        var uses = LocalBinaries.run(
+                        TemplateComparison.RESOURCES,
+                        "env",
+                        "LC_ALL=C.UTF-8",
+                        "PYTHONPATH=" + Path.of(AnsibleBinary.find()).resolveSibling("python"),
+                        "/usr/bin/python3",
+                        "list-plugins.py")
+                .lines()
+                .toList();
+        var missing = new TreeSet<String>();
+        for (var use : uses) {
+            var _ = JinjaTemplate.parseExpression(YamlDocument.createStringScalar("use", "1 " + use))
+                    .check(_ -> TemplateChecker.Binding.NONE, _ -> missing.add(use), /* checksBranches= */ true);
+        }
+        var documented = new TreeSet<String>();
+        for (var line : Files.readAllLines(Repository.ROOT.resolve("docs/reference/templates.md"))) {
+            if (line.matches("\\| (Filter|Test) \\|.*")) {
+                for (var name : line.split("\\|", -1)[2].replaceAll("[` ]", "").split(",", -1)) {
+                    documented.add((line.startsWith("| Test") ? "is " : "| ") + name);
+                }
+            }
+        }
+
+        assertThat(uses).contains("| from_yaml", "| batch", "is version");
+        assertThat(missing).containsExactlyElementsOf(documented);
     }
 
     private void readGrammar() throws IOException {

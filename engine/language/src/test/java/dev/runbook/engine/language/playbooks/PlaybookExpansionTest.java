@@ -90,9 +90,9 @@ class PlaybookExpansionTest {
             mount        ; {mount: {path: '{{ item }}'}, loop: '{{ ran.stdout_lines }}'}
             mount        ; {block: [command: echo], rescue: [mount: {path: /}]}
             colour       ; {copy: {content: '{{ ran.stdout }}', dest: /x, colour: red}}
-            json_query   ; {set_fact: {x: '{{ ran.stdout | json_query(1) }}'}}
-            json_query   ; {command: echo, when: ran.stdout | json_query(1)}
-            json_query   ; {command: echo, register: r, until: r.stdout | json_query(1)}
+            wordwrap     ; {set_fact: {x: '{{ ran.stdout | wordwrap(1) }}'}}
+            wordwrap     ; {command: echo, when: ran.stdout | wordwrap(1)}
+            wordwrap     ; {command: echo, register: r, until: r.stdout | wordwrap(1)}
             delta        ; {debug: {var: ran.delta}}
             delta        ; {debug: {msg: '{{ ran.stdout }} in {{ ran.delta }}'}}
             start        ; {command: echo, when: ran.rc == 0 and ran.start is defined}

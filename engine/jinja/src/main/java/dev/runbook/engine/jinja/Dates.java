@@ -1,0 +1,184 @@
+package dev.runbook.engine.jinja;
+
+import static dev.runbook.engine.jinja.JinjaException.invalid;
+import static dev.runbook.engine.jinja.JinjaException.unsupported;
+import static dev.runbook.engine.jinja.Values.NONE;
+import static dev.runbook.engine.jinja.Values.asString;
+import static dev.runbook.engine.jinja.Values.isTrue;
+
+import dev.runbook.api.model.EvaluationGuard;
+import dev.runbook.engine.jinja.JinjaValue.Callable;
+import dev.runbook.engine.jinja.JinjaValue.DateTime;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Parses and formats dates with the directives of strftime(3), in the C locale. */
+final class Dates {
+    private static final Pattern FORMAT_PART = Pattern.compile("(?s)%.?|\\s+|[^%\\s]+");
+    private static final String MONTHS = "jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec";
+    private static final long SECONDS_PER_DAY = Duration.ofDays(1).toSeconds();
+
+    private Dates() {}
+
+    static Object now(Arguments arguments) {
+        var clock = Interpreter.getController("now()").readClock().truncatedTo(ChronoUnit.MICROS);
+        var time = (arguments.takeFlag("utc") ? clock.withZoneSameInstant(ZoneOffset.UTC) : clock).toLocalDateTime();
+        var format = arguments.take("fmt", NONE);
+        return isTrue(format) ? format(time, asString(format)) : new DateTime(time);
+    }
+
+    /** The filter {@code strftime}. */
+    static Object formatEpoch(Object format, Arguments arguments) {
+        var seconds = arguments.takeOptional("second").map(Values::toText);
+        if (seconds.isPresent() && !seconds.get().matches("\\d{1,11}(\\.\\d*)?")) {
+            throw unsupported("strftime for a value other than the seconds since 1970");
+        }
+        if (asString(format).contains("%f")) {
+            throw unsupported("%f in the filter strftime");
+        }
+        var instant = seconds.isPresent()
+                ? Instant.ofEpochSecond((long) Double.parseDouble(seconds.get()))
+                : Interpreter.getController("reading the clock").readClock().toInstant();
+        return format(
+                LocalDateTime.ofInstant(instant, arguments.takeFlag("utc") ? ZoneOffset.UTC : readZone()),
+                asString(format));
+    }
+
+    private static ZoneId readZone() {
+        return Interpreter.getController("the local time zone").readClock().getZone();
+    }
+
+    static String formatIso(LocalDateTime time, String separator) {
+        return format(time, "%F") + separator + format(time, time.getNano() == 0 ? "%T" : "%T.%f");
+    }
+
+    private static String format(LocalDateTime time, String format) {
+        return FORMAT_PART.matcher(format).replaceAll(part -> switch (part.group()) {
+            case "%%" -> "%";
+            case "%s" -> String.valueOf(time.atZone(readZone()).toEpochSecond());
+            case "%u" -> String.valueOf(time.getDayOfWeek().getValue());
+            case "%w" -> String.valueOf(time.getDayOfWeek().getValue() % 7);
+            case String text when !text.startsWith("%") -> Matcher.quoteReplacement(text);
+            case String directive ->
+                DateTimeFormatter.ofPattern(toJavaPattern(directive), Locale.US).format(time);
+        });
+    }
+
+    private static String toJavaPattern(String directive) {
+        return switch (directive) {
+            case "%Y" -> "uuuu";
+            case "%y" -> "uu";
+            case "%m" -> "MM";
+            case "%b" -> "MMM";
+            case "%B" -> "MMMM";
+            case "%d" -> "dd";
+            case "%e" -> "ppd";
+            case "%j" -> "DDD";
+            case "%a" -> "EEE";
+            case "%A" -> "EEEE";
+            case "%H" -> "HH";
+            case "%I" -> "hh";
+            case "%p" -> "a";
+            case "%M" -> "mm";
+            case "%S" -> "ss";
+            case "%f" -> "SSSSSS";
+            case "%F" -> "uuuu-MM-dd";
+            case "%T" -> "HH:mm:ss";
+            case "%R" -> "HH:mm";
+            default -> throw unsupported(directive + " in the format of a date");
+        };
+    }
+
+    /** The filter {@code to_datetime}. */
+    static Object parse(Object value, Arguments arguments) {
+        var format = asString(arguments.take("format", "%Y-%m-%d %H:%M:%S"));
+        var parts =
+                FORMAT_PART.matcher(format).results().map(MatchResult::group).toList();
+        var regex = new StringBuilder("(?i)");
+        parts.forEach(part -> regex.append('(').append(toRegex(part)).append(')'));
+        var matcher = Pattern.compile(regex.toString()).matcher(EvaluationGuard.addCheckpoints(asString(value)));
+        if (!matcher.matches()) {
+            throw invalid("the date does not have the format " + format);
+        }
+        var fields = new HashMap<String, Integer>();
+        for (int i = 0; i < parts.size(); i++) {
+            var text = matcher.group(i + 1);
+            switch (parts.get(i)) {
+                case "%b" -> fields.put("%m", MONTHS.indexOf(text.toLowerCase(Locale.ROOT)) / "jan|".length() + 1);
+                case "%f" -> fields.put("%f", Integer.valueOf(text + "0".repeat(9 - text.length())));
+                case "%Y", "%m", "%d", "%H", "%M", "%S" -> fields.put(parts.get(i), Integer.valueOf(text.strip()));
+                default -> {}
+            }
+        }
+        try {
+            return new DateTime(LocalDateTime.of(
+                    fields.getOrDefault("%Y", 1900),
+                    fields.getOrDefault("%m", 1),
+                    fields.getOrDefault("%d", 1),
+                    fields.getOrDefault("%H", 0),
+                    fields.getOrDefault("%M", 0),
+                    fields.getOrDefault("%S", 0),
+                    fields.getOrDefault("%f", 0)));
+        } catch (DateTimeException _) {
+            throw invalid("the date does not exist");
+        }
+    }
+
+    private static String toRegex(String part) {
+        if (!part.startsWith("%")) {
+            return part.isBlank() ? "\\s+" : Pattern.quote(part);
+        }
+        return switch (part) {
+            case "%Y" -> "\\d{4}";
+            case "%m", "%H", "%M", "%S" -> "\\d\\d?";
+            case "%d" -> "[ \\d]?\\d";
+            case "%f" -> "\\d{1,6}";
+            case "%b" -> MONTHS;
+            case "%a" -> "mon|tue|wed|thu|fri|sat|sun";
+            case "%Z" -> "utc|gmt";
+            default -> throw unsupported(part + " in the format of to_datetime");
+        };
+    }
+
+    static Object getAttribute(LocalDateTime time, String name) {
+        return switch (name) {
+            case "year" -> (long) time.getYear();
+            case "month" -> (long) time.getMonthValue();
+            case "day" -> (long) time.getDayOfMonth();
+            case "hour" -> (long) time.getHour();
+            case "minute" -> (long) time.getMinute();
+            case "second" -> (long) time.getSecond();
+            case "weekday" -> new Callable(_ -> time.getDayOfWeek().getValue() - 1L);
+            case "isoformat" -> new Callable(arguments -> formatIso(time, asString(arguments.take("sep", "T"))));
+            case "strftime" -> new Callable(arguments -> format(time, asString(arguments.take("format"))));
+            case "timestamp" ->
+                new Callable(_ -> toSeconds(
+                        Duration.between(Instant.EPOCH, time.atZone(readZone()).toInstant())));
+            default -> throw unsupported("the attribute \"" + name + "\" of a date");
+        };
+    }
+
+    static Object getAttribute(Duration length, String name) {
+        return switch (name) {
+            case "days" -> Math.floorDiv(length.toSeconds(), SECONDS_PER_DAY);
+            case "seconds" -> Math.floorMod(length.toSeconds(), SECONDS_PER_DAY);
+            case "total_seconds" -> new Callable(_ -> toSeconds(length));
+            default -> throw unsupported("the attribute \"" + name + "\" of a difference of dates");
+        };
+    }
+
+    private static double toSeconds(Duration length) {
+        return (double) length.dividedBy(ChronoUnit.MICROS.getDuration()) / 1e6;
+    }
+}
