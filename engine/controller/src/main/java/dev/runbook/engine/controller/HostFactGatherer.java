@@ -18,18 +18,24 @@ import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
 import dev.runbook.engine.transport.Node;
 import dev.runbook.engine.transport.NodeSet;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Gathers the host facts of expressions and templates, with the values of Ansible's {@code setup} module. */
@@ -39,6 +45,10 @@ final class HostFactGatherer {
 
     /** The lines of the script's output that are checked again. Memory and secondary addresses change on a healthy host. */
     private static final Pattern STABLE_LINE = Pattern.compile("^(ID|VERSION_ID|nodename|uname|route4)=");
+
+    /** The output of date(1). BusyBox may print no nanoseconds. */
+    private static final Pattern CLOCK = Pattern.compile(
+            "(?<epoch>\\d{1,11}) (?<offset>[-+](0\\d|1[0-4])[0-5]\\d) (?<zone>\\S*) ?(?<nanos>\\d{9})?.*");
 
     private record Distribution(String name, String family) {}
 
@@ -116,7 +126,7 @@ final class HostFactGatherer {
                 user_id=root
                 user_dir=/root
                 vcpus=2
-                date_time=date 2026-01-01 time 00:00:00 epoch 1767225600 iso8601 2026-01-01T00:00:00Z
+                clock=1767225600 +0000 UTC 000000000
                 processor_cores=2
                 processor_count=1
                 processor_nproc=2
@@ -126,7 +136,9 @@ final class HostFactGatherer {
                 nodename=%s
                 route4=dev eth0 src %s
                 addresses=%s
-                """.formatted(host.name(), address, address));
+                link=eth0 1500 up ether 02:00:00:00:00:01
+                ip=eth0 inet %s/24 scope global eth0
+                """.formatted(host.name(), address, address, address));
         }
     }
 
@@ -267,16 +279,9 @@ final class HostFactGatherer {
                                     List.of("*"))));
         }
         facts.put("fips", "1".equals(raw.get("fips")));
-        var now = splitWords(raw.getOrDefault("date_time", ""));
-        if (!now.isEmpty()) {
-            facts.put(
-                    "date_time",
-                    IntStream.range(0, now.size() / 2)
-                            .boxed()
-                            .collect(Collectors.toMap(
-                                    index -> now.get(2 * index),
-                                    index -> now.get(2 * index + 1),
-                                    (first, _) -> first)));
+        var clock = CLOCK.matcher(raw.getOrDefault("clock", ""));
+        if (clock.matches()) {
+            facts.put("date_time", describeTime(clock));
         }
         Optional.ofNullable(raw.get("selinux")).ifPresent(status -> facts.put("selinux", Map.of("status", status)));
         Optional.ofNullable(raw.get("HOME"))
@@ -299,7 +304,45 @@ final class HostFactGatherer {
                         .toList());
         parseNumber(raw.getOrDefault("vcpus", "")).ifPresent(count -> facts.put("processor_vcpus", count));
         parseNumber(raw.getOrDefault("memory", "")).ifPresent(kibibytes -> facts.put("memtotal_mb", kibibytes / 1024));
+        InterfaceFacts.addTo(facts, output);
         return facts;
+    }
+
+    private static Map<String, String> describeTime(Matcher clock) {
+        var instant = Instant.ofEpochSecond(
+                Long.parseLong(clock.group("epoch")),
+                Long.parseLong(Objects.requireNonNullElse(clock.group("nanos"), "0")));
+        var local = instant.atOffset(ZoneOffset.of(clock.group("offset")));
+        var fields = new TreeMap<String, String>();
+        BiConsumer<String, String> add = (name, pattern) -> fields.put(
+                name,
+                DateTimeFormatter.ofPattern(pattern, Locale.US)
+                        .format(pattern.endsWith("'Z'") ? instant.atOffset(ZoneOffset.UTC) : local));
+        add.accept("year", "uuuu");
+        add.accept("month", "MM");
+        add.accept("day", "dd");
+        add.accept("hour", "HH");
+        add.accept("minute", "mm");
+        add.accept("second", "ss");
+        add.accept("date", "uuuu-MM-dd");
+        add.accept("time", "HH:mm:ss");
+        add.accept("iso8601", "uuuu-MM-dd'T'HH:mm:ss'Z'");
+        add.accept("iso8601_micro", "uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'");
+        add.accept("iso8601_basic", "uuuuMMdd'T'HHmmssSSSSSS");
+        add.accept("iso8601_basic_short", "uuuuMMdd'T'HHmmss");
+        var weekday = local.getDayOfWeek();
+        fields.put(
+                "weekday",
+                weekday.name().charAt(0) + weekday.name().substring(1).toLowerCase(Locale.ROOT));
+        fields.put("weekday_number", String.valueOf(weekday.getValue() % 7));
+        // The first week of a year begins on its first Monday.
+        fields.put(
+                "weeknumber", String.format(Locale.ROOT, "%02d", (local.getDayOfYear() + 7 - weekday.getValue()) / 7));
+        fields.put("epoch", clock.group("epoch"));
+        fields.put("epoch_int", clock.group("epoch"));
+        fields.put("tz", clock.group("zone"));
+        fields.put("tz_offset", clock.group("offset"));
+        return fields;
     }
 
     private static void addDistribution(Map<String, String> raw, Map<String, Object> facts) {

@@ -24,7 +24,7 @@ echo "processor_nproc=$(env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc)"
     END { print "processor_count=" count; print "processor_cores=" cores }' /proc/cpuinfo
 ! command -v getconf >/dev/null || echo "userspace_bits=$(getconf LONG_BIT)"
 echo "fips=$(cat /proc/sys/crypto/fips_enabled 2>/dev/null)"
-date "+date_time=year %Y month %m day %d hour %H minute %M second %S epoch %s date %F time %T iso8601 $(date -u +%FT%TZ)"
+date '+clock=%s %z %Z %N'
 echo "user_id=$(id -un)"
 echo "user_dir=$(getent passwd "$(id -u)" | cut -d : -f 6)"
 if [ -e /sys/fs/selinux/enforce ]; then echo selinux=enabled; else echo selinux=disabled; fi
@@ -64,10 +64,26 @@ echo "virtualization_type=$(print_virtualization)"
 address=$(timeout 5 getent ahosts "$node" | sed 's/ .*//; q')
 [ -z "$address" ] || echo "names=$(timeout 5 getent hosts "$address" | sed 's/^[^ ]* *//; q')"
 
+print_interfaces() {
+    for link in /sys/class/net/*; do
+        # The interface of a pod can disappear at any time.
+        { read -r mtu <"$link/mtu" && read -r state <"$link/operstate" && read -r type <"$link/type"; } 2>/dev/null || continue
+        { read -r mac <"$link/address"; } 2>/dev/null || mac=
+        case $type in 1) type=ether ;; 32) type=infiniband ;; 512) type=ppp ;; 772) type=loopback ;; 65534) type=tunnel ;; *) type=unknown ;; esac
+        [ ! -e "$link/bridge" ] || type=bridge
+        [ ! -e "$link/bonding" ] || type=bonding
+        printf 'link=%s %s %s %s %s\n' "${link##*/}" "$mtu" "$state" "$type" "$mac"
+    done
+    ip -o address | sed 's/^[0-9]*: /ip=/; s/ *\\.*//; s/  */ /g'
+}
+
 if command -v ip >/dev/null; then
     # These are the addresses whose route Ansible looks up. No packet is sent.
     for query in 4/8.8.8.8 6/2404:6800:400a:800::1012; do
         echo "route${query%/*}=$(ip route get "${query#*/}" 2>/dev/null | grep -oE '(via|dev|src) [^ ]+' | paste -s -d ' ' -)"
     done
     echo "addresses=$(ip -o -4 address | sed -n 's/.* inet \([0-9.]*\).*/\1/p' | tr '\n' ' ')"
+    interfaces=$(print_interfaces)
+    # A node with thousands of service addresses has no such facts, so that the output stays within its limit.
+    [ "${#interfaces}" -gt 40000 ] || printf '%s\n' "$interfaces"
 fi

@@ -19,9 +19,14 @@ import java.util.stream.Stream;
  * fact. Facts are gathered only in that case.
  */
 public final class InventoryIndex {
+    /** The usual names of network interfaces, as the names of facts. */
+    public static final Pattern INTERFACE =
+            Pattern.compile("lo|(eth|en[opsxX]|em|bond|br|vlan|wg|tun|docker|tailscale)\\d\\w*");
+
     private static final Pattern FACT = Pattern.compile("\\bansible_(facts|architecture|machine|system|kernel|hostname"
             + "|nodename|fqdn|domain|os_family|distribution(_version|_major_version|_release)?|service_mgr|pkg_mgr"
-            + "|default_ipv[46]|all_ipv4_addresses|memtotal_mb|processor_(vcpus|cores|count|nproc)|userspace_bits|fips|date_time|virtualization_(type|role)"
+            + "|default_ipv[46]|all_ipv[46]_addresses|interfaces|" + INTERFACE
+            + "|memtotal_mb|processor_(vcpus|cores|count|nproc)|userspace_bits|fips|date_time|virtualization_(type|role)"
             + "|mounts|python_version|selinux|user_id|user_dir|env)\\b");
     private static final Pattern WORD = Pattern.compile("\\w+");
 
