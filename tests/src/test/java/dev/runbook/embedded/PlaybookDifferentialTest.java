@@ -119,13 +119,32 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 "userspace_bits",
                 "fips",
                 "date_time.year",
+                "date_time.tz",
+                "date_time.tz_offset",
+                "date_time.iso8601_basic | length",
+                "date_time.iso8601_micro | length",
+                "lo.ipv4.network",
+                "lo.mtu",
+                "lo.type",
+                "lo.active",
+                "interfaces | select('eq', 'lo')",
                 "processor_nproc",
                 "processor_vcpus");
         var text = new StringBuilder();
         for (var name : names) {
             text.append(name + "={{ ansible_facts." + name + " }} ");
         }
-        for (var field : List.of("address", "interface", "gateway")) {
+        for (var field : List.of(
+                "address",
+                "interface",
+                "gateway",
+                "netmask",
+                "network",
+                "prefix",
+                "broadcast",
+                "mtu",
+                "type",
+                "alias")) {
             text.append("{{ ansible_facts.default_ipv4." + field + " | default('none') }},");
         }
 
@@ -233,6 +252,37 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
                 .map(message -> message.replaceFirst("^.: ", ""))
                 .containsExactlyInAnyOrderElementsOf(runAnsible(playbook).stream()
                         .filter(message -> message.matches("[ab] .*"))
+                        .toList());
+    }
+
+    @Test
+    void changesGroupsDelegatesFactsAndIncludesTemplatesLikeAnsible() throws Exception {
+        var playbook = Files.readString(Repository.ROOT.resolve("tests/src/test/resources/playbook-keywords.yml"));
+        Files.writeString(
+                Files.createDirectories(directory.resolve("group_vars")).resolve("leader.yml"),
+                "{duty: 'lead {{ inventory_hostname }}', colour: group}");
+        var parts = Files.createDirectories(directory.resolve("templates/parts"));
+        Files.writeString(parts.resolve("outer.j2"), """
+                {% set x = 1 %}
+                {% for n in [1, 2] %}
+                {% include 'inner.j2' %}
+                {% endfor %}
+                {% include ['missing', 'parts/plain'] %}
+                {% include 'missing' ignore missing %}
+                {{ x }}
+                """);
+        Files.writeString(parts.resolve("inner.j2"), "{{ duty }} {{ n }} {{ x }}{% set x = 2 %}.\n");
+        Files.writeString(parts.resolve("plain"), "plain\n\n");
+
+        assertThat(apply(playbook.substring(playbook.indexOf("- hosts"))).outcome())
+                .isInstanceOf(RunOutcome.SuccessOutcome.class);
+
+        assertThat(messages)
+                .map(message -> message.substring(3))
+                .filteredOn(message -> message.startsWith("= "))
+                .hasSize(12)
+                .containsExactlyElementsOf(runAnsible(playbook).stream()
+                        .filter(message -> message.startsWith("= "))
                         .toList());
     }
 

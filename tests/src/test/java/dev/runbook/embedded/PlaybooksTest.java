@@ -277,17 +277,21 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
-    void refusesThrottleOnlyIfTheBatchIsLarger() throws Exception {
-        var play = "- {hosts: all, serial: SIZE, gather_facts: false, tasks: [{command: 'true', throttle: 1}]}";
+    void finishesThrottledTaskOnOneHostBeforeTheNextStarts() throws Exception {
+        succeed(PLAY.replace("hosts: a", "hosts: all")
+                + "    - {shell: 'printf {{ inventory_hostname }}{{ item }} >>DIR/log', loop: [1, 2], throttle: 1}");
 
-        succeed(play.replace("SIZE", "1"));
-        plan(play.replace("SIZE", "2"));
+        assertThat(directory.resolve("log")).hasContent("a1a2b1b2");
+    }
 
-        assertThat(problems)
-                .filteredOn(Problem::isError)
-                .singleElement()
-                .asString()
-                .contains("throttle", "serial");
+    @Test
+    void turnsPauseWithoutDurationIntoConfirmation() throws Exception {
+        try (var prepared = prepare(PLAY + "    - pause: {prompt: Is the node drained}")) {
+            assertThat(prepared.plan().steps())
+                    .singleElement()
+                    .satisfies(step ->
+                            assertThat(step.question().orElseThrow().text()).isEqualTo("Is the node drained"));
+        }
     }
 
     @Test
@@ -417,6 +421,10 @@ class PlaybooksTest extends LocalShellsTestBase {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             {mount: {path: /mnt, state: mounted}}                    | mount
+            {file: {path: DIR/x, state: touch}, check_mode: true}    | check_mode
+            {add_host: {name: b, ansible_host: 192.0.2.1}}           | ansible_host
+            {group_by: {key: ../other}}                              | name of a host or a group
+            {pause: {}, register: r, failed_when: r.user_input == 1} | user_input
             {command: 'true', async: 5}                              | async
             {copy: {content: x, dest: DIR/x, colour: red}}           | colour
             {debug: {msg: '{{ lookup(''pipe'', ''true'') }}'}}       | pipe

@@ -62,6 +62,13 @@ final class AnsibleVarsFileLoader {
         this.problems = problems;
     }
 
+    /** Returns a loader that keeps the files that have been read, and reports the problems of further files elsewhere. */
+    AnsibleVarsFileLoader withProblems(Consumer<Problem> other) {
+        var copy = new AnsibleVarsFileLoader(directory, displayDirectory, opaque, age, sops, other);
+        copy.cache.putAll(cache);
+        return copy;
+    }
+
     Map<String, YamlValue> readGroupVariables(String group) {
         return readCached("group_vars/" + group);
     }

@@ -229,8 +229,21 @@ public final class InventoryLoader {
             List<AnsibleVarsFileLoader> varsFiles,
             AnsibleSettings settings,
             InventoryDecryptor opaque) {
-        var tree = new InventoryGroupTree(draft, problems);
         var connections = new AnsibleConnectionParser(environment, sudoPassword);
+        var declared = declareHosts(draft, varsFiles, opaque, problems);
+        var hosts = declared.hosts().stream()
+                .map(host -> resolveConnection(declared, host, connections, settings))
+                .toList();
+        return new Inventory(applyBastionAsJumpHost(hosts), declared.groups());
+    }
+
+    /** Resolves the groups and the variables, but not the connections. */
+    private Inventory declareHosts(
+            UnresolvedInventory draft,
+            List<AnsibleVarsFileLoader> varsFiles,
+            InventoryDecryptor opaque,
+            Consumer<Problem> groupProblems) {
+        var tree = new InventoryGroupTree(draft, groupProblems);
         Map<String, InventoryGroup> groups = new LinkedHashMap<>();
         for (var name : draft.groups.keySet()) {
             var members = tree.collectHosts(name);
@@ -243,7 +256,17 @@ public final class InventoryLoader {
                             ordered.collect(Collectors.toCollection(LinkedHashSet::new)),
                             tree.listHostsInSubscriptOrder(name)));
         }
-        var origin = new InventoryOrigin(Optional.of(opaque), draft.sources, groups);
+        var origin = new InventoryOrigin(
+                Optional.of(opaque),
+                draft.sources,
+                groups,
+                (members, report) -> declareHosts(
+                        draft.withMembers(members),
+                        varsFiles.stream()
+                                .map(files -> files.withProblems(report))
+                                .toList(),
+                        opaque,
+                        report));
         for (var name : draft.hosts.keySet()) {
             var memberships = tree.listGroupsByPrecedence(name);
             origin.declareHost(
@@ -251,11 +274,7 @@ public final class InventoryLoader {
                     groups.keySet().stream().filter(memberships::contains).toList(),
                     mergeVariables(name, memberships, draft, varsFiles));
         }
-        var declared = origin.toInventory();
-        var hosts = declared.hosts().stream()
-                .map(host -> resolveConnection(declared, host, connections, settings))
-                .toList();
-        return new Inventory(applyBastionAsJumpHost(hosts), groups);
+        return origin.toInventory();
     }
 
     /** Evaluates the connection variables of a host. All other variables are evaluated when they are used. */

@@ -17,13 +17,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** What the hosts of one inventory share to evaluate their variables. It is not a record, so that it prints no secret. */
 public final class InventoryOrigin {
     /** The origin of a host that does not come from an inventory. */
-    static final InventoryOrigin NONE = new InventoryOrigin(Optional.empty(), Map.of(), Map.of());
+    static final InventoryOrigin NONE =
+            new InventoryOrigin(Optional.empty(), Map.of(), Map.of(), (_, _) -> new Inventory(List.of(), Map.of()));
 
     /** The variable through which the name of a secret refers to a file of a playbook. */
     static final String ENCRYPTED_FILES = "encrypted_files";
@@ -31,12 +33,17 @@ public final class InventoryOrigin {
     private final Map<Scalar, String> secretNames = Collections.synchronizedMap(new IdentityHashMap<>());
     private final Optional<InventoryDecryptor> decryptor;
     private final Map<String, Path> files;
+    private final BiFunction<List<GroupMembership>, Consumer<Problem>, Inventory> regrouping;
     private final Map<String, InventoryGroup> groups;
     private final Map<String, InventoryHost> hosts = new LinkedHashMap<>();
     private final Map<Scalar, JinjaTemplate> templates = new ConcurrentHashMap<>();
 
     InventoryOrigin(
-            Optional<InventoryDecryptor> decryptor, Map<String, Path> files, Map<String, InventoryGroup> groups) {
+            Optional<InventoryDecryptor> decryptor,
+            Map<String, Path> files,
+            Map<String, InventoryGroup> groups,
+            BiFunction<List<GroupMembership>, Consumer<Problem>, Inventory> regrouping) {
+        this.regrouping = regrouping;
         this.decryptor = decryptor;
         this.files = files;
         this.groups = groups;
@@ -52,6 +59,25 @@ public final class InventoryOrigin {
     /** Returns the hosts with their variables as written, including passwords, and without connection settings. */
     Inventory toInventory() {
         return new Inventory(List.copyOf(hosts.values()), groups);
+    }
+
+    /**
+     * Returns the inventory as if its files had further members. The hosts have no connection settings, and only those
+     * variables that differ from the declared ones. Passwords are erased.
+     */
+    public Inventory regroup(List<GroupMembership> memberships, Consumer<Problem> problems) {
+        return regrouping.apply(memberships, problems).withVariables((name, variables) -> {
+            var declared = hosts.get(name);
+            if (declared != null) {
+                declared.vars().forEach(variables::remove);
+            }
+            InventoryDecryptor.erasePasswords(variables);
+        });
+    }
+
+    /** Returns whether any part of a value is encrypted. */
+    public static boolean hasEncryptedPart(YamlValue value) {
+        return value.streamScalars().anyMatch(InventoryDecryptor::isEncrypted);
     }
 
     boolean isDeclared(String host, String variable) {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -54,5 +55,33 @@ final class UnresolvedInventory {
 
     Map<String, YamlValue> getOrCreateHostVars(String host) {
         return hosts.computeIfAbsent(host, ignored -> new LinkedHashMap<>());
+    }
+
+    /** Returns a copy with further members. */
+    UnresolvedInventory withMembers(List<GroupMembership> memberships) {
+        var copy = new UnresolvedInventory(exportHint);
+        copy.hosts.putAll(hosts);
+        copy.sources.putAll(sources);
+        groups.forEach((name, group) -> {
+            var target = copy.defineGroup(name);
+            target.vars.putAll(group.vars);
+            target.children.putAll(group.children);
+            target.hosts.addAll(group.hosts);
+        });
+        for (var member : memberships) {
+            copy.hosts.putIfAbsent(member.host(), Map.of());
+            for (var group : member.groups()) {
+                copy.defineGroup(group).hosts.add(member.host());
+                member.parents()
+                        .forEach(parent -> copy.defineGroup(parent).children.put(group, member.position()));
+            }
+        }
+        return copy;
+    }
+
+    private UnresolvedGroup defineGroup(String name) {
+        var group = getOrCreateGroup(name);
+        group.defined = true;
+        return group;
     }
 }

@@ -31,7 +31,7 @@ import java.util.Set;
 final class Expansion {
     final Catalog catalog;
     final RunIdentity run;
-    final Inventory inventory;
+    final DynamicInventory dynamicInventory = new DynamicInventory(this);
     final Set<String> tags;
     final PlaybookFiles files;
     final Stages stages;
@@ -39,6 +39,9 @@ final class Expansion {
     final HostReads reads;
     final StepWriter writer;
     final Map<String, Object> extraVariables = new HashMap<>();
+
+    /** The inventory with the changes of the earlier tasks. Steps are planned with the loaded inventory. */
+    Inventory inventory;
 
     /** Counts the reads of private variables. An evaluation during which the count grows has a private result. */
     int privateReads;
@@ -49,7 +52,7 @@ final class Expansion {
     /** Whether a forecast has used a value that may be different in the run. It then cannot predict a failure. */
     boolean hasEstimates;
 
-    /** Whether a forecast has passed an {@code include_vars} task whose file it could not read. */
+    /** Whether a forecast has passed a task whose variables it could not read, such as {@code include_vars}. */
     boolean hasUnreadVariables;
 
     /** Whether a forecast has met a host, or a file of tasks, that only the run can name. */
@@ -93,6 +96,11 @@ final class Expansion {
         typedSteps = new TypedSteps(this);
     }
 
+    void replaceInventory(Inventory changed) {
+        inventory = changed;
+        changed.findHosts(states.keySet()).forEach(host -> getState(host).host = host);
+    }
+
     HostState getState(InventoryHost host) {
         return states.computeIfAbsent(host.name(), _ -> new HostState(host));
     }
@@ -123,9 +131,24 @@ final class Expansion {
                     new HostConnectionConfig.SimulatedConnection(), List.of());
             return List.of(getState(new InventoryHost("example", List.of(), Map.of(), settings)));
         }
-        pattern.select(inventory).problems().forEach(problem -> problems.add(problem.asWarning()));
+        var candidates = new LinkedHashMap<String, InventoryHost>();
+        pattern.sortByTerms(pattern.selectHostsWithinLimit(inventory, loaded.limit()), inventory)
+                .forEach(host -> candidates.put(host.name(), host));
+        var mismatches = pattern.select(inventory).problems();
+        if (dynamicInventory.findUncertainGroups().isEmpty()) {
+            mismatches.forEach(problem -> problems.add(problem.asWarning()));
+        } else if (!mismatches.isEmpty()) {
+            // The forecast checks the play on every host that may join the missing group.
+            for (var host : HostPattern.all().selectHostsWithinLimit(inventory, loaded.limit())) {
+                var doubt = dynamicInventory.findDoubt(host.name());
+                if (doubt.isPresent()) {
+                    candidates.put(host.name(), host);
+                    getState(host).possibleExit = doubt;
+                }
+            }
+        }
         var selected = new ArrayList<HostState>();
-        for (var host : pattern.selectHostsWithinLimit(inventory, loaded.limit())) {
+        for (var host : candidates.values()) {
             if (loaded.unreachable().contains(host.name())) {
                 // No batch of a serial play has the host, so only this warning shows that the run leaves it out.
                 problems.add(Problem.onHost(
@@ -142,7 +165,7 @@ final class Expansion {
     }
 
     boolean checkConnection(InventoryHost host) {
-        usedHosts.put(host.name(), host);
+        loaded.inventory().findHost(host.name()).ifPresent(declared -> usedHosts.put(host.name(), declared));
         problems.addAll(RunbookLoader.collectConnectionProblems(List.of(host)));
         return host.connectionSettings() instanceof ConnectionSettingsResult.ValidSettings;
     }
@@ -152,7 +175,7 @@ final class Expansion {
         if (inventory.hosts().isEmpty()) {
             return selectHosts(pattern);
         }
-        return pattern.selectHostsWithinLimit(inventory, loaded.limit()).stream()
+        return pattern.selectHostsWithinLimit(loaded.inventory(), loaded.limit()).stream()
                 .filter(host -> !loaded.unreachable().contains(host.name()))
                 .map(this::getState)
                 .toList();
@@ -161,7 +184,7 @@ final class Expansion {
     List<InventoryHost> listUsedHosts() {
         var hosts = new LinkedHashMap<>(usedHosts);
         if (mayUseAnyHost) {
-            for (var host : inventory.hosts()) {
+            for (var host : loaded.inventory().hosts()) {
                 if (host.connectionSettings() instanceof ConnectionSettingsResult.ValidSettings) {
                     hosts.put(host.name(), host);
                 }
@@ -177,7 +200,7 @@ final class Expansion {
         sources.addAll(files.listDocuments());
         return new RunbookLoadResult.LoadedRunbook(
                 loaded.runbook().withSteps(steps, sources),
-                inventory,
+                loaded.inventory(),
                 loaded.inputs(),
                 loaded.limit(),
                 tags,

@@ -18,7 +18,7 @@ final class FreeForm {
     private static final Pattern WORD = Pattern.compile(
             "(?s)(?:\\{\\{.*?}}|\\{%.*?%}|\\\\.|\"(?:\\{\\{.*?}}|\\\\.|[^\"\\\\])*+\"|'(?:\\{\\{.*?}}|[^'])*+'|\\S)++");
 
-    private static final Pattern ASSIGNMENT = Pattern.compile("(?s)([\\w.-]+)=(.*)");
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?s)((?:[\\w.-]|\\{\\{.*?}})++)=(.*)");
     private static final Pattern ESCAPE = Pattern.compile("\\\\([\\\\'\"abfnrtv]|[xuUN].)");
     private static final Set<String> COMMAND_OPTIONS = Set.of(
             "creates", "removes", "chdir", "executable", "warn", "stdin", "stdin_add_newline", "strip_empty_ends");

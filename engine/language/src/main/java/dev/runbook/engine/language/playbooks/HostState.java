@@ -16,7 +16,11 @@ import java.util.function.Supplier;
 
 /** What a playbook has done on one host so far. A variable is YAML, an evaluated value, or a {@link Variable}. */
 final class HostState {
-    final InventoryHost host;
+    /** The host with its current groups. */
+    InventoryHost host;
+
+    /** The variables of {@code add_host}. */
+    final Map<String, Object> addedVariables = new HashMap<>();
 
     /** The {@code vars_files} of the current play. */
     final Map<String, Object> playVariables = new HashMap<>();

@@ -59,6 +59,7 @@ final class ItemRun {
     private Optional<TaskEvaluator.Evaluation> evaluation = Optional.empty();
     private Optional<HostStep> step = Optional.empty();
     private long attempts;
+    private Optional<InventoryHost> factOwner = Optional.empty();
     private Supplier<Map<Object, Object>> result = () -> TaskResults.SKIPPED;
     private Trigger change = Trigger.NEVER;
     private boolean hasFailed;
@@ -105,6 +106,15 @@ final class ItemRun {
     /** Returns the host that executes the item. */
     InventoryHost getTarget() {
         return evaluation.flatMap(TaskEvaluator.Evaluation::delegate).orElse(owner.state.host);
+    }
+
+    /** Returns the host that receives the facts and variables that would otherwise go to the given host. */
+    HostState getFactOwner(HostState receiver) {
+        return factOwner.map(expansion::getState).orElse(receiver);
+    }
+
+    boolean delegatesFacts() {
+        return factOwner.isPresent();
     }
 
     Optional<HostStep> findStep() {
@@ -228,6 +238,7 @@ final class ItemRun {
             return;
         }
         var evaluated = evaluation.get();
+        factOwner = evaluated.factOwner();
         if (condition.isNever() || (!canEngineDecideCondition(evaluated) && !decideCondition())) {
             isSkipped = true;
             evaluation = Optional.empty();
@@ -359,6 +370,24 @@ final class ItemRun {
                                 ? TaskResults.createPartial(Map.of())
                                 : TaskResults.create(Map.of("ansible_facts", values)));
             }
+            case Outcome.Skipped(var fields) -> {
+                result = () -> TaskResults.createPartial(fields);
+                doubt.ifPresent(subject -> forgetResult(subject, false));
+            }
+            case Outcome.Membership membership ->
+                judge(
+                        evaluated,
+                        TaskResults.createPartial(
+                                Map.of("changed", expansion.dynamicInventory.isChangedBy(membership))));
+            case Outcome.Pause(var duration) -> {
+                writeMessage("pausing for " + duration.toSeconds() + " s");
+                continueAfterStage(
+                        duration,
+                        () -> judge(
+                                evaluated,
+                                TaskResults.createPartial(Map.of(
+                                        "rc", 0L, "stderr", "", "user_input", "", "delta", duration.toSeconds()))));
+            }
             case Outcome.Message(var text) -> printMessage(evaluated, text);
             case Outcome.Change(var type, var parameters, var flags, var destination, var _) -> {
                 owner.state.moduleFlags.addAll(flags);
@@ -371,20 +400,23 @@ final class ItemRun {
         }
     }
 
-    private Object toVariable(Object value) {
+    Object toVariable(Object value) {
         if (doubt.isPresent()) {
             return Variable.unknown(doubt.get(), hasPrivateInput);
         }
         return hasPrivateInput ? Variable.ofPrivate(value) : value;
     }
 
-    private void printMessage(TaskEvaluator.Evaluation evaluated, String text) {
-        var shown = hasPrivateInput ? PrivateValues.HIDDEN_MESSAGE : text;
+    private void writeMessage(String shown) {
         var action = new ControllerEvaluatedAction.PrintMessage(shown);
         write(
                 new StepWriter.Kind(ActionStep.MESSAGE, Optional.empty(), false, Optional.empty()),
                 new ActionStep.Parameters(List.of(action)),
                 StepWriter.Effects.NONE);
+    }
+
+    private void printMessage(TaskEvaluator.Evaluation evaluated, String text) {
+        writeMessage(hasPrivateInput ? PrivateValues.HIDDEN_MESSAGE : text);
         var fields = TaskResults.createPartial(Map.of("msg", text));
         if (isJudged(evaluated)) {
             judge(evaluated, fields);
@@ -614,7 +646,7 @@ final class ItemRun {
         var visible = new HashMap<>(locals);
         visible.putAll(variables);
         owner.register.ifPresent(name -> visible.put(name, getResult()));
-        owner.state.moduleFacts.putAll(facts);
+        getFactOwner(owner.state).moduleFacts.putAll(facts);
         int privateReads = expansion.privateReads;
         try {
             return Optional.of(
@@ -641,7 +673,7 @@ final class ItemRun {
     void failEvaluation(JinjaException error) {
         concealment = createScope().findConcealment();
         if (expansion.hasUnreadVariables && step.isEmpty() && error.kind() == JinjaException.Kind.UNDEFINED) {
-            forecastUnknownArguments("the variables of an earlier `include_vars` task");
+            forecastUnknownArguments("the variables of an earlier task");
         } else if (!Refusals.isTaskFailure(error)) {
             expansion.report(describe(error));
             addVerdict(Verdict.Status.FAILED, true);
@@ -708,7 +740,17 @@ final class ItemRun {
     private void forecastUnknownArguments(String subject) {
         var module = task.getModule();
         var guess = trackPrivateReads(() -> SupportCheck.checkTask(createScope()));
-        boolean onlyReads = module.matches("set_fact|include_vars|debug|assert|fail")
+        factOwner = TaskEvaluator.findFactOwner(createScope().withPlaceholders());
+        if (module.matches("group_by|add_host")) {
+            expansion.dynamicInventory.markUndecided(
+                    guess.orElse(null) instanceof Outcome.Membership(var member, var _)
+                            ? Optional.of(member.host())
+                            : Optional.empty(),
+                    subject);
+        }
+        expansion.hasUnreadVariables |= module.equals("add_host")
+                || (factOwner.isEmpty() && createScope().mayHaveFlag("delegate_facts", true));
+        boolean onlyReads = module.matches("set_fact|group_by|add_host|pause|include_vars|debug|assert|fail")
                 || (guess.orElse(null) instanceof Outcome.Command command && command.purpose() == Outcome.Purpose.READ);
         task.listFactNames().forEach(name -> variables.put(name, Variable.unknown(subject, hasPrivateInput)));
         if (guess.orElse(null) instanceof Outcome.Command command) {

@@ -3,6 +3,8 @@ package dev.runbook.engine.language.playbooks;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.step.StepType;
+import dev.runbook.engine.language.inventory.GroupMembership;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +25,15 @@ sealed interface Outcome {
     record Include(Map<String, Object> arguments) implements Outcome {}
 
     record Meta(String action) implements Outcome {}
+
+    /** A change of the inventory. {@code variables} belong to the member's host. */
+    record Membership(GroupMembership member, Map<String, Object> variables) implements Outcome {}
+
+    /** A wait on the controller. */
+    record Pause(Duration duration) implements Outcome {}
+
+    /** A module that {@code check_mode} keeps from running. No keyword judges its result. */
+    record Skipped(Map<String, Object> fields) implements Outcome {}
 
     record Setup() implements Outcome {}
 

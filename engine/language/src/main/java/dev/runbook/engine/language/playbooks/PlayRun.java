@@ -146,7 +146,7 @@ final class PlayRun {
                 batch.forEach(host -> setFactUser(root, host));
             }
             expansion.writer.beginBatch(
-                    sizes.isEmpty() ? pattern : toPattern(batch),
+                    sizes.isEmpty() && !expansion.dynamicInventory.isModified() ? pattern : toPattern(batch),
                     sizes.isEmpty() ? OptionalInt.empty() : OptionalInt.of(size),
                     play.keys.position());
             runSections(batch, List.of(before, tasks, after));
@@ -305,10 +305,18 @@ final class PlayRun {
     }
 
     private void requestFacts(List<HostState> hosts) {
+        var sources = new LinkedHashMap<HostState, InventoryHost>();
+        for (var state : hosts) {
+            sources.put(
+                    state,
+                    root.find("connection").isPresent()
+                            ? new TaskUser(createScope(root, state)).findHost()
+                            : state.host);
+        }
         var gathering = expansion.reads.requestFacts(
-                hosts.stream().map(state -> state.host).toList(),
+                sources.values().stream().distinct().toList(),
                 new Progress.Boundary(play.keys.position(), "the play gathers facts"));
-        hosts.forEach(state -> state.facts = Optional.of(() -> gathering.getFacts(state.host)));
+        sources.forEach((state, source) -> state.facts = Optional.of(() -> gathering.getFacts(source)));
     }
 
     private void setFactUser(Task task, HostState host) {
@@ -542,7 +550,8 @@ final class PlayRun {
                     isInHandler ? toPattern(hosts) : task.source().get().step().hosts());
         }
         expansion.writer.beginTask(task, typed, runsOnce);
-        if (runsOnce) {
+        // Ansible runs these modules for the first host only, but without sharing their results.
+        if (runsOnce || task.getModule().equals("pause") || task.getModule().equals("add_host")) {
             hosts = selectFirstHost(task, hosts, notifications);
         }
         var runs = new ArrayList<TaskRun>();
@@ -555,9 +564,12 @@ final class PlayRun {
                     notifications.getOrDefault(host, Trigger.ALWAYS),
                     alwaysFloor.isPresent()));
         }
+        int limit = findThrottle(scope, runs.size(), typed.isPresent());
         runs.forEach(TaskRun::start);
         try {
-            runItems(task, runs);
+            for (int from = 0; from < runs.size(); from += limit) {
+                runItems(task, runs.subList(from, Math.min(runs.size(), from + limit)));
+            }
         } finally {
             // An `always` section can read the result of the task that has failed the run.
             for (var run : runs) {
@@ -569,9 +581,21 @@ final class PlayRun {
         for (var run : runs) {
             run.listNotifications().forEach((topic, trigger) -> notifyHandlers(topic, trigger, run.state, task));
         }
+        expansion.dynamicInventory.apply(runs);
         runSetup(task, runs, runsOnce);
         runMetaActions(runs);
         runInclusions(task, runs);
+    }
+
+    /** Returns how many of the hosts of a task may run it at once. */
+    private int findThrottle(TaskScope scope, int hosts, boolean isTyped) {
+        int limit = stages.evaluate(scope.task, () -> TaskEvaluator.findThrottle(scope))
+                .orElse(hosts);
+        // A typed step may coordinate its hosts, so it cannot be split. A delegated step runs for one host at a time.
+        if (isTyped && limit < hosts && scope.task.findInherited("delegate_to").isEmpty()) {
+            throw Refusals.unsupported("`throttle` on a typed step", "set `serial` on the play instead");
+        }
+        return isTyped ? hosts : limit;
     }
 
     /** Returns the host of a task with {@code run_once}. For a handler, that is the first host that has notified it. For a typed step of a runbook, it is the first host that meets the condition. */
@@ -607,7 +631,8 @@ final class PlayRun {
             if (waiting.isEmpty()) {
                 return;
             }
-            stages.end(task.createBoundary("has a result that decides how the play continues"));
+            stages.end(task.createBoundary(
+                    task.getModule().equals("pause") ? "waits" : "has a result that decides how the play continues"));
             pause(Collections.max(waiting.stream().map(ItemRun::pause).toList()));
             waiting.forEach(ItemRun::resume);
         }
@@ -670,7 +695,8 @@ final class PlayRun {
         for (var run : runs) {
             for (var item : run.items) {
                 if (item.findOutcome().orElse(null) instanceof Outcome.Setup) {
-                    (runsOnce ? play.batch : List.of(run.state)).forEach(host -> sources.put(host, item.getTarget()));
+                    (runsOnce ? play.batch : List.of(run.state))
+                            .forEach(host -> sources.put(item.getFactOwner(host), item.getTarget()));
                 }
             }
         }

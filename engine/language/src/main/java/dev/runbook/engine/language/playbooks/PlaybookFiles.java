@@ -109,6 +109,12 @@ final class PlaybookFiles {
         return environment.withWorkingDirectoryOfFile(value.position().file()).workingDirectory();
     }
 
+    /** Makes a saved plan and a resumed run depend on the file that contains a value. */
+    void addSourceOf(YamlValue value) {
+        sources.add(
+                environment.workingDirectory().resolve(value.position().file()).normalize());
+    }
+
     YamlValue read(Path path) {
         sources.add(path.normalize());
         var origin = inventory.hosts().stream()

@@ -42,6 +42,11 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
 
     private <P extends Record> Outcome bind(StepType<P> type, String module) {
         Objects.requireNonNull(type.ansibleModules().get(module)).accept(arguments);
+        return bindParameters(type, module);
+    }
+
+    /** Creates a step from arguments that already have the names of its parameters. */
+    <P extends Record> Outcome bindParameters(StepType<P> type, String module) {
         adaptPaths();
         var values = new HashMap<String, Object>();
         var fields = ParameterSchemaFactory.ofRecord(type.parameters()).fields();

@@ -43,8 +43,10 @@ final class SupportCheck {
         }
         try {
             // These calls tell the forecast which hosts and which privileges the run needs.
-            var _ = TaskEvaluator.findDelegate(scope);
-            if (!task.getModule().matches("set_fact|debug|assert|fail|meta|include_.*")) {
+            if (!task.getModule().equals("set_fact")) {
+                var _ = TaskEvaluator.findDelegate(scope);
+            }
+            if (!task.getModule().matches("set_fact|debug|pause|group_by|add_host|assert|fail|meta|include_.*")) {
                 var _ = new TaskUser(scope).findOtherUser();
             }
         } catch (MissingValueException e) {

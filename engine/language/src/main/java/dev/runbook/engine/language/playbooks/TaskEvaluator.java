@@ -31,8 +31,6 @@ record TaskEvaluator(TaskScope scope) {
     /** The keywords whose effect a run cannot reproduce, with the values that have no effect. */
     private static final Map<String, String> REFUSED_KEYWORDS = Map.of(
             "async", "0",
-            "check_mode", "(?i)false|no|0",
-            "delegate_facts", "(?i)false|no|0",
             "become_exe", "",
             "become_flags", "",
             "remote_user", "",
@@ -52,6 +50,7 @@ record TaskEvaluator(TaskScope scope) {
      * @param notifications the names and topics of handlers
      * @param retries the number of attempts that may follow the first
      * @param isSafeInCheckMode whether the task has {@code check_mode: false}
+     * @param factOwner the host that receives the facts and variables, for {@code delegate_facts}
      */
     record Evaluation(
             Outcome outcome,
@@ -61,7 +60,8 @@ record TaskEvaluator(TaskScope scope) {
             Optional<Duration> timeout,
             int retries,
             Duration delay,
-            boolean isSafeInCheckMode) {}
+            boolean isSafeInCheckMode,
+            Optional<InventoryHost> factOwner) {}
 
     Evaluation evaluate() {
         var task = scope.task;
@@ -69,12 +69,13 @@ record TaskEvaluator(TaskScope scope) {
         try {
             checkKeywords();
             var outcome = evaluateModule(task.getModule());
-            if (outcome instanceof Outcome.Change || outcome instanceof Outcome.Command) {
-                checkThrottle();
+            if (scope.findFlag("check_mode").orElse(false)) {
+                outcome = applyCheckMode(outcome);
             }
             return new Evaluation(
                     outcome,
-                    findDelegate(scope),
+                    // Setting variables needs no connection, so it does not add the delegate to the run.
+                    outcome instanceof Outcome.Variables ? Optional.empty() : findDelegate(scope),
                     scope.findFlag("ignore_errors").orElse(false),
                     listTopics(),
                     findTimeout(scope),
@@ -82,7 +83,8 @@ record TaskEvaluator(TaskScope scope) {
                     task.find("delay")
                             .flatMap(value -> evaluateSeconds(scope, value, "delay"))
                             .orElse(DEFAULT_DELAY),
-                    !scope.findFlag("check_mode").orElse(true));
+                    !scope.findFlag("check_mode").orElse(true),
+                    findFactOwner(scope));
         } catch (IllegalArgumentException e) {
             throw Refusals.create("invalid-value", String.valueOf(e.getMessage()), "")
                     .at(task.getCall().key().position());
@@ -120,7 +122,9 @@ record TaskEvaluator(TaskScope scope) {
         REFUSED_KEYWORDS.forEach((keyword, harmless) -> scope.findKeyword(keyword)
                 .map(Values::toText)
                 .filter(value -> !value.matches(harmless)
-                        && !(keyword.equals("connection") && value.matches(user.isLocal() ? "local" : "ssh|smart"))
+                        && !(keyword.equals("connection")
+                                && (hasOwnConnection(user.findHost())
+                                        || value.matches(user.isLocal() ? "local" : "ssh|smart")))
                         && !(keyword.equals("remote_user") && isLoginUser(value)))
                 .ifPresent(value -> {
                     throw Refusals.unsupported(
@@ -130,13 +134,40 @@ record TaskEvaluator(TaskScope scope) {
                 }));
     }
 
-    /** A step runs on all hosts of a batch at once. A delegated step runs for one host at a time. */
-    private void checkThrottle() {
-        int limit = findNumber(scope, "throttle").orElse(0);
-        if (limit > 0 && limit < scope.play.batch.size() && findDelegate(scope).isEmpty()) {
-            throw Refusals.unsupported("`throttle: " + limit + "`", "set `serial` on the play instead")
-                    .at(scope.task.findInherited("throttle").orElseThrow().position());
+    private Outcome applyCheckMode(Outcome outcome) {
+        var module = scope.task.getModule();
+        if (outcome instanceof Outcome.Command command
+                && module.matches("command|shell")
+                && command.skipCheck().isEmpty()) {
+            return new Outcome.Skipped(Map.of(
+                    "skipped",
+                    true,
+                    "msg",
+                    "Command would have run if not in check mode",
+                    "rc",
+                    0L,
+                    "stdout",
+                    "",
+                    "stderr",
+                    "",
+                    "stdout_lines",
+                    List.of(),
+                    "stderr_lines",
+                    List.of()));
         }
+        if (outcome instanceof Outcome.Change
+                || (outcome instanceof Outcome.Command command && command.purpose() != Outcome.Purpose.READ)) {
+            throw Refusals.unsupported(
+                            "`check_mode: true` on this " + module + " task",
+                            "read the state with `stat`, `slurp`, `package_facts` or `service_facts` instead")
+                    .at(scope.task.findInherited("check_mode").orElseThrow().position());
+        }
+        return outcome;
+    }
+
+    /** Returns how many hosts may run a task at once, if there is a limit. */
+    static Optional<Integer> findThrottle(TaskScope scope) {
+        return findNumber(scope, "throttle").filter(limit -> limit > 0);
     }
 
     private boolean isLoginUser(String name) {
@@ -154,6 +185,9 @@ record TaskEvaluator(TaskScope scope) {
             case "set_fact" -> {
                 return setFacts();
             }
+            case "add_host" -> {
+                return DynamicInventory.evaluateAddHost(scope);
+            }
             case "assert" -> {
                 return checkAssertion();
             }
@@ -168,6 +202,8 @@ record TaskEvaluator(TaskScope scope) {
         var arguments = scope.evaluateArguments();
         var outcome = switch (module) {
             case "include_tasks", "include_role" -> new Outcome.Include(Map.copyOf(arguments.values()));
+            case "group_by" -> DynamicInventory.evaluateGroupBy(scope, arguments);
+            case "pause" -> new PauseModule(scope, arguments).evaluate();
             case "include_vars" -> includeVariables(arguments);
             case "meta" -> new Outcome.Meta(arguments.takeText(FreeForm.TEXT).strip());
             case "setup", "gather_facts" -> {
@@ -299,7 +335,25 @@ record TaskEvaluator(TaskScope scope) {
         }
     }
 
+    /** Returns the host that executes a task in place of its own host. For {@code connection: local}, that is localhost. */
     static Optional<InventoryHost> findDelegate(TaskScope scope) {
+        var named = findNamedDelegate(scope);
+        if (scope.findKeyword("connection").filter("local"::equals).isEmpty()
+                || hasOwnConnection(named.orElse(scope.state.host))) {
+            return named;
+        }
+        return scope.expansion
+                .inventory
+                .findHost("localhost")
+                .filter(host -> !host.name().equals(scope.state.name()) && scope.expansion.checkConnection(host));
+    }
+
+    /** As in Ansible, the variable of a host overrides the keyword {@code connection}. */
+    private static boolean hasOwnConnection(InventoryHost host) {
+        return host.vars().containsKey("ansible_connection");
+    }
+
+    private static Optional<InventoryHost> findNamedDelegate(TaskScope scope) {
         return scope.findKeyword("delegate_to")
                 .map(Values::toText)
                 .filter(name -> !name.equals(scope.state.name()) && !name.isEmpty())
@@ -309,6 +363,14 @@ record TaskEvaluator(TaskScope scope) {
                                 "unknown-host",
                                 "host " + name + " is not in the inventory",
                                 "add the host to the inventory")));
+    }
+
+    /** Returns the host that {@code delegate_facts} selects, which may be the task's own host. */
+    static Optional<InventoryHost> findFactOwner(TaskScope scope) {
+        if (!scope.findFlag("delegate_facts").orElse(false)) {
+            return Optional.empty();
+        }
+        return scope.findKeyword("delegate_to").flatMap(name -> findHostOrLocalhost(scope, Values.toText(name)));
     }
 
     private static Optional<InventoryHost> findHostOrLocalhost(TaskScope scope, String name) {

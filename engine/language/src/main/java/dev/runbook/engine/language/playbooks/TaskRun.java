@@ -96,7 +96,7 @@ final class TaskRun {
                 if (previous.endsLoop()) {
                     return;
                 }
-                items.forEach(item -> visible.putAll(item.variables));
+                items.stream().filter(item -> !item.delegatesFacts()).forEach(item -> visible.putAll(item.variables));
                 register.ifPresent(name -> visible.put(
                         name, new Variable(() -> getResultWithItem(previous), previous::isPrivate, Optional.empty())));
             }
@@ -187,8 +187,9 @@ final class TaskRun {
         boolean isFromFile = task.getModule().equals("include_vars");
         if (items.stream().noneMatch(ItemRun::hasFailed)) {
             for (var item : items) {
-                (isFromFile ? receiver.includedVariables : receiver.variables).putAll(item.variables);
-                receiver.moduleFacts.putAll(item.facts);
+                var owner = item.getFactOwner(receiver);
+                (isFromFile ? owner.includedVariables : owner.variables).putAll(item.variables);
+                owner.moduleFacts.putAll(item.facts);
             }
         }
         register.ifPresent(name -> receiver.variables.put(name, toVariable()));

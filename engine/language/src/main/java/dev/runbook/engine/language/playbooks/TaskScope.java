@@ -15,6 +15,7 @@ import dev.runbook.engine.language.Concealment;
 import dev.runbook.engine.language.bind.PrivateValues;
 import dev.runbook.engine.language.expression.ExpressionErrors;
 import dev.runbook.engine.language.expression.ExpressionScope;
+import dev.runbook.engine.language.expression.InventoryIndex;
 import dev.runbook.engine.language.expression.ParameterBindingResult;
 import dev.runbook.engine.language.inventory.HostVariables;
 import dev.runbook.engine.language.inventory.InventoryHost;
@@ -171,6 +172,7 @@ final class TaskScope implements PrivateValues {
                         .flatMap(step -> step.names()
                                 .findValue(name, toExpressionScope(), task.own().position())))
                 .or(() -> findFact(name))
+                .or(() -> findIn(List.of(state.addedVariables), name))
                 .or(() -> state.host.vars().containsKey(name)
                         ? Optional.empty()
                         : findIn(defaults, name).or(() -> findFallback(name)));
@@ -258,7 +260,12 @@ final class TaskScope implements PrivateValues {
 
     private Optional<Object> findGatheredFact(String name) {
         if (state.factUser.isEmpty() || !name.matches("user_id|user_dir|env")) {
-            return Optional.ofNullable(state.facts.orElseThrow().get().get(name));
+            var facts = state.facts.orElseThrow().get();
+            if (facts.containsKey("interfaces")
+                    && InventoryIndex.INTERFACE.matcher(name).matches()) {
+                return Optional.of(facts.getOrDefault(name, JinjaValue.Undefined.of("interface \"" + name + "\"")));
+            }
+            return Optional.ofNullable(facts.get(name));
         }
         var user = state.factUser.get();
         var home = expansion.reads.getHome(state.host, user);
@@ -269,6 +276,10 @@ final class TaskScope implements PrivateValues {
     private static Object markIncomplete(String name, Object value) {
         return value instanceof Map<?, ?> map && !map.isEmpty()
                 ? new LazyMap(map.keySet(), key -> Objects.requireNonNull(map.get(key)), key -> {
+                            if (map.containsKey("device")
+                                    && key.toString().matches("ipv4|ipv4_secondaries|ipv6|macaddress")) {
+                                return JinjaValue.Undefined.of("fact " + name + "." + key);
+                            }
                             throw JinjaException.unsupported("the fact " + name + "." + key);
                         })
                         .withIncompleteKeys("the facts in " + name)
@@ -294,6 +305,13 @@ final class TaskScope implements PrivateValues {
                 new LazyMap(state.facts.isPresent() ? List.of("system") : List.of(), this::lookUpFact, this::lookUpFact)
                         .withIncompleteKeys("the facts");
             case "vars" -> view(this);
+            case "groups" -> expansion.dynamicInventory.findUncertainGroups().orElse(null);
+            case "group_names" ->
+                expansion
+                        .dynamicInventory
+                        .findDoubt(state.name())
+                        .map(subject -> read(Variable.unknown(subject, false)))
+                        .orElse(null);
             case "hostvars" -> {
                 var names = expansion.inventory.hosts().stream()
                         .map(InventoryHost::name)
@@ -393,6 +411,7 @@ final class TaskScope implements PrivateValues {
         var names = new TreeSet<String>();
         addSettings(defaults, names);
         names.removeIf(state.host.vars()::containsKey);
+        addSettings(List.of(state.addedVariables), names);
         addSettings(upper, names);
         return names;
     }

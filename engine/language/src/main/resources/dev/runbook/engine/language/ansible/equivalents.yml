@@ -7,7 +7,7 @@ PLAY:
   pre_tasks, post_tasks, roles, import_playbook, vars_files, gather_facts, gather_subset, gather_timeout, force_handlers, max_fail_percentage, order: "only playbooks support this. Run the playbook itself, or add an `include_role` step for each role"
 TASK:
   local_action, action: "name the module directly. For the controller, add `delegate_to: localhost`"
-  args, any_errors_fatal, throttle, check_mode, module_defaults, collections: "set this keyword on a task with an Ansible module, such as `ansible.builtin.copy`"
+  args, any_errors_fatal, throttle, check_mode, delegate_facts, module_defaults, collections: "set this keyword on a task with an Ansible module, such as `ansible.builtin.copy`"
   loop, loop_control, with_*: "set the loop on a single step. To repeat several steps, move them to a file, and loop over `include_tasks`"
   register, until, changed_when, failed_when: "set this keyword on a single step"
   become, become_method, become_user, become_flags, become_exe: "set `ansible_become` in the inventory. All typed steps on a host run as the same user"
@@ -16,12 +16,10 @@ TASK:
   rescue, always: "put this section next to a `block`"
   listen: "use this field only on an entry directly under `handlers`"
   async, poll: "set `timeout`. A command continues on the host if the connection is lost"
-  delegate_facts: "remove this field. Read the variables of another host from `hostvars`"
 MODULE:
   yum_repository, apt_key: "write the source with `copy`, and download its key with `get-url`"
   script: "upload the script with `copy`, and run it with `command`"
   sysvinit: "use `service`"
-  pause: "use `confirm` to wait for the operator, or `wait-for` to wait for a condition"
   ini_file: "use `lineinfile` or `blockinfile`, or run sed with `command` and list the file under `changes`"
   zypper, pip, dpkg_selections: "run the package manager with `command`, and set `undo` or `irreversible`"
   k8s, k8s_drain, k8s_scale, helm: "run the command-line client with `command`, and set `undo`"
@@ -30,7 +28,6 @@ MODULE:
   tempfile: "create a directory with `file`, and put `{{ run.id }}` in its name"
   cron, modprobe: "write the configuration file with `copy`, and load it with `command`"
   slack, mattermost, mail: "use `uri`, as a step or under `finally`"
-  add_host, group_by: "define the group in the inventory, or select hosts with `when`"
   mount, git, haproxy, any other module: "run the equivalent command with `command`, and set `changes` or `undo`. Ansible modules are left out, because they cannot be undone"
 PARAMETER:
   command.creates, command.removes: "use `ansible.builtin.command`, and give it an undo in the variable `runbook_undo`"

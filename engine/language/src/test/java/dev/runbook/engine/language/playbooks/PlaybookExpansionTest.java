@@ -42,6 +42,40 @@ class PlaybookExpansionTest {
     private Path directory;
 
     private final List<Problem> problems = new ArrayList<>();
+    private String inventory = "all: {hosts: {a: {}, b: {}}, vars: {ansible_connection: local}}";
+
+    @ParameterizedTest
+    @CsvSource({"{}, true", "{ansible_connection: ssh}, false"})
+    void runsLocalConnectionOnControllerUnlessHostHasItsOwn(String variables, boolean isLocal) throws Exception {
+        inventory = "all: {hosts: {a: " + variables + "}}";
+
+        var forecast = expand(PLAY + "    - pause: {seconds: 1}\n    - {command: echo, connection: local}");
+
+        assertThat(problems).isEmpty();
+        assertThat(forecast.steps().getLast().delegate().map(Object::toString))
+                .isEqualTo(isLocal ? Optional.of("localhost") : Optional.empty());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {group_by: {key: '{{ ran.stdout }}'}}                 | {command: echo, async: 5} | async
+            {add_host: {name: '{{ ran.stdout }}', groups: later}} | {command: echo, async: 5} | async
+            {add_host: {name: new, groups: later}}                | {command: echo}           | only add_host defines
+            {group_by: {key: moved}}                              | {command: echo}           | ansible_port
+            """)
+    void refusesProblemOfDynamicGroupBeforeTheRun(String grouping, String task, String cause) throws Exception {
+        inventory =
+                "all: {hosts: {a: {ansible_connection: local}}, children: {moved: {hosts: {}, vars: {ansible_port: 2}}}}";
+
+        expand(PLAY + "    - {command: echo, register: ran}\n    - " + grouping + "\n- {hosts: later, tasks: [" + task
+                + "]}");
+
+        assertThat(problems)
+                .filteredOn(Problem::isError)
+                .singleElement()
+                .asString()
+                .contains(cause);
+    }
 
     @Test
     void refusesMissingFieldOfLoopResult() throws Exception {
@@ -157,7 +191,7 @@ class PlaybookExpansionTest {
     private Forecast expand(String playbook) throws IOException {
         var request = new RunbookLoadRequest(
                 write("runbook.yml", playbook.replace("DIR", directory.toString())),
-                List.of(write("inventory.yml", "all: {hosts: {a: {}, b: {}}, vars: {ansible_connection: local}}")),
+                List.of(write("inventory.yml", inventory)),
                 List.of(),
                 Optional.empty(),
                 Set.of(),

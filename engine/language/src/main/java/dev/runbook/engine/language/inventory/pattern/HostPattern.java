@@ -5,6 +5,8 @@ import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.language.inventory.Inventory;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +66,19 @@ public record HostPattern(String text, List<HostPatternTerm> terms) {
                 .collect(Collectors.toSet());
         return select(inventory).hosts().stream()
                 .filter(host -> allowed.contains(host.name()) || host.isImplicitLocalhost())
+                .toList();
+    }
+
+    /** Sorts matching hosts as a play does: by the terms of the pattern, and then by the order within each group. */
+    public List<InventoryHost> sortByTerms(List<InventoryHost> hosts, Inventory inventory) {
+        var ranks = new HashMap<String, Integer>();
+        for (var term : terms) {
+            if (term.operator() == HostPatternTerm.SetOperator.ADD) {
+                term.selectHosts(inventory).forEach(name -> ranks.putIfAbsent(name, ranks.size()));
+            }
+        }
+        return hosts.stream()
+                .sorted(Comparator.comparingInt(host -> ranks.getOrDefault(host.name(), 0)))
                 .toList();
     }
 
