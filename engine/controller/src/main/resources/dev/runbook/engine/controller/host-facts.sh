@@ -83,7 +83,5 @@ if command -v ip >/dev/null; then
         echo "route${query%/*}=$(ip route get "${query#*/}" 2>/dev/null | grep -oE '(via|dev|src) [^ ]+' | paste -s -d ' ' -)"
     done
     echo "addresses=$(ip -o -4 address | sed -n 's/.* inet \([0-9.]*\).*/\1/p' | tr '\n' ' ')"
-    interfaces=$(print_interfaces)
-    # A node with thousands of service addresses has no such facts, so that the output stays within its limit.
-    [ "${#interfaces}" -gt 40000 ] || printf '%s\n' "$interfaces"
+    print_interfaces
 fi
