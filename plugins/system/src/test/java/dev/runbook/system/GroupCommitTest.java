@@ -3,10 +3,16 @@ package dev.runbook.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.controller.RecoveryListener;
+import dev.runbook.engine.controller.RecoveryRequest;
 import dev.runbook.engine.controller.RunListener;
+import dev.runbook.engine.controller.TakeoverResult;
 import dev.runbook.engine.controller.testing.LocalShellsTestBase;
+import dev.runbook.engine.formats.text.Secrets;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.runtime.execute.RunOutcome;
+import dev.runbook.engine.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.engine.runtime.journal.RunEvent;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -138,6 +144,47 @@ class GroupCommitTest extends LocalShellsTestBase {
                 }
             }
         }
+    }
+
+    @Test
+    void rollsBackHalfInstalledGroupAfterTakeover() throws Exception {
+        intercept("mv", "case \"$*\" in */new/c*) kill -KILL 0 ;; esac");
+        var original = runShell(IDENTIFY);
+        try (var plan = prepare("steps: [" + WRITES + "]")) {
+            assertThatThrownBy(() -> engine.apply(plan, new CrashOnLostConnection()))
+                    .hasStackTraceContaining("the controller crashes");
+            assertThat(runShell("rm -r state; cat app/a app/sub/b app/c")).isEqualTo("newnewold");
+            var run = plan.plan().run().id();
+            var request = new RecoveryRequest(
+                    RecoveryRequest.Purpose.ROLLBACK,
+                    run,
+                    createRequest(),
+                    Secrets.NONE,
+                    Optional.of("a"),
+                    RunOwnershipTransfer.readStoredPlanDigest(plan.fleet(), "a", run),
+                    false,
+                    List.of());
+
+            var takeover = engine.takeOver(request, new RecoveryListener() {
+                @Override
+                public void onProblems(List<Problem> found) {
+                    problems.addAll(found);
+                }
+
+                @Override
+                public boolean confirm(String question) {
+                    return true;
+                }
+            });
+
+            assertThat(takeover).as("%s", problems).isInstanceOf(TakeoverResult.AvailableRun.class);
+            assertThat(engine.rollBack(
+                                    ((TakeoverResult.AvailableRun) takeover).run(), plan.fleet(), List.of(), listener)
+                            .outcome())
+                    .isInstanceOf(RunOutcome.RolledBackOutcome.class);
+        }
+        assertThat(runShell(IDENTIFY)).isEqualTo(original);
+        assertNoRecords();
     }
 
     private static final class CrashOnLostConnection implements RunListener {
@@ -279,7 +326,7 @@ class GroupCommitTest extends LocalShellsTestBase {
     }
 
     private static void assertSyncedAfter(List<String> calls, String change, String path) {
-        indexOf(calls, indexOf(calls, 0, change), "f(data)?sync\\(\\d+<[^>]*" + path + ">");
+        var _ = indexOf(calls, indexOf(calls, 0, change), "f(data)?sync\\(\\d+<[^>]*" + path + ">");
     }
 
     private static int indexOf(List<String> calls, int from, String regex) {
