@@ -84,7 +84,7 @@ class RestoreExternalTest {
 
     private void assertRestoresAndReverts(DebianSuite suite, LoginAccount login) {
         var members = ControlPlanes.external(suite);
-        var program = CliRunner.resident(directory.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         members.awaitHealthy();
         var before = members.writeUniqueObject("before");
         var snapshot = members.backUp(program, directory.resolve("backup.db"), login);
