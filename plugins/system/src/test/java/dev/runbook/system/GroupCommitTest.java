@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("root")
 class GroupCommitTest extends LocalShellsTestBase {
+    private static final String PROCESS = "^\\d+ +(clone3?|v?fork)\\(";
     private static final String FAIL = "{command: {argv: ['false'], read_only: true}},";
     private static final String WRITES = write("a", "") + write("sub/b", "") + write("c", ", mode: '0600'");
     private static final String DESCRIBE =
@@ -58,19 +59,37 @@ class GroupCommitTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, true, 2, 1", "true, true, 2, 2", "false, false, 3, 1"})
+    @CsvSource({"false, true, 1, 1", "true, true, 1, 2", "false, false, 3, 1"})
     void limitsProcessesAndSyncsForEachFurtherFile(boolean isOtherMount, boolean exists, int processes, int syncs)
             throws Exception {
         mountIf(isOtherMount);
         var few = traceWrites(10, exists);
         var many = traceWrites(40, exists);
 
-        var process = "^\\d+ +(clone3?|v?fork)\\(";
         var sync = "^\\d+ +f(data)?sync\\(";
         // Fact gathering is included. The margin is for long scripts, which the shell reads with a process.
-        assertThat(count(many, process) - count(few, process)).isBetween(30L, 30L * processes + 20);
+        assertThat(count(many, PROCESS) - count(few, PROCESS)).isBetween(30L, 30L * processes + 20);
         assertThat(count(many, sync) - count(few, sync)).isEqualTo(30L * syncs);
         assertThat(count(many, "^\\d+ +(sync|syncfs)\\(")).isZero();
+    }
+
+    @Test
+    void startsNoProcessForEachFurtherUnchangedFile() throws Exception {
+        long few = countProcessesForUnchangedFiles(10);
+
+        assertThat(few).isPositive();
+        // The margin is for long scripts, which the shell reads with a process, and for waits for the command.
+        assertThat(countProcessesForUnchangedFiles(40)).isLessThanOrEqualTo(few + 20);
+    }
+
+    private long countProcessesForUnchangedFiles(int files) throws Exception {
+        runShell("for file in $(seq " + files + "); do printf new >app/$file; done");
+        var steps = new StringBuilder();
+        for (int file = 1; file <= files; file++) {
+            steps.append(write(Integer.toString(file), ", mode: '0644'"));
+        }
+        // The command makes the run lock the host and check all paths again.
+        return count(trace(steps + "{command: {argv: ['true'], undo: ['true']}}"), PROCESS);
     }
 
     @Test

@@ -57,12 +57,13 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
                 return;
             }
             if (isUnchanged(run)) {
+                var directories = RetainedDirectoryFinder.findRetainedDirectories(run.events());
                 runOnHosts(
                         fleet.nodes().keySet(),
                         notices,
                         host -> fleet.node(host)
                                 .deleteRetainedDirectories(
-                                        run.runId(), listDirectories(run, host), /* named= */ false));
+                                        run.runId(), directories.getOrDefault(host, List.of()), /* named= */ false));
                 addOnController(run, new RunFootprint());
             } else {
                 addEverywhere(run, fleet, notices);
@@ -97,6 +98,7 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
             footprint.addPaths(records.getOrDefault(host, RetentionRecords.NONE));
             overall.addPaths(records.getOrDefault(host, RetentionRecords.NONE));
         });
+        var directories = RetainedDirectoryFinder.findRetainedDirectories(run.events());
         runOnHosts(records.keySet(), notices, host -> {
             var earlier = new ArrayList<SeriesEntry>();
             records.getOrDefault(host, RetentionRecords.NONE)
@@ -110,7 +112,10 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
                     earlier);
             fleet.node(host)
                     .addToSeries(
-                            run.runId(), entry.format(), listDirectories(run, host), entry.findExpiredRuns(earlier));
+                            run.runId(),
+                            entry.format(),
+                            directories.getOrDefault(host, List.of()),
+                            entry.findExpiredRuns(earlier));
         });
         // The journal says where the data went, and `runs clean` needs the journal to remove the data.
         if (records.values().stream().noneMatch(RetentionRecords::holdsMovedData)) {
@@ -129,10 +134,6 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
                 })
                 .values()
                 .forEach(failure -> failure.ifPresent(notices));
-    }
-
-    private static List<String> listDirectories(PreviousRun run, String host) {
-        return RetainedDirectoryFinder.findRetainedDirectories(run.events()).getOrDefault(host, List.of());
     }
 
     /** A host keeps the journal of a run that changed only other hosts, because a revert from another machine reads it. */

@@ -49,7 +49,11 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
 
     /** Returns the plan in the journal, or a plan without steps if the journal has none. */
     public RunPlan plan() {
-        return JournalFile.replayEvents(events).plan().orElse(new RunPlan(List.of()));
+        // A large run has thousands of other events, which do not affect its plan.
+        var stages = events.stream()
+                .filter(event -> event instanceof RunEvent.RunPlanned || event instanceof RunEvent.StagePlanned)
+                .toList();
+        return JournalFile.replayEvents(stages).plan().orElse(new RunPlan(List.of()));
     }
 
     /**

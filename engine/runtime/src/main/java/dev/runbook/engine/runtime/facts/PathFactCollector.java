@@ -100,6 +100,10 @@ public final class PathFactCollector {
         try {
             for (int round = 0; round < MAX_SEARCH_ROUNDS; round++) {
                 queryPaths(node, paths, _ -> true);
+                if (paths.all().stream()
+                        .allMatch(path -> findLinkTarget(node, path).isEmpty())) {
+                    break;
+                }
                 var further = ReachablePathFinder.find(requests, path -> findLinkTarget(node, path));
                 if (further.equals(paths) || round == MAX_SEARCH_ROUNDS - 1) {
                     break;

@@ -54,8 +54,9 @@ final class ReachablePathFinder {
     static ReachablePaths find(
             List<FactRequest.PathRequest> requests, Function<String, Optional<String>> existingLinks) {
         var finder = new ReachablePathFinder(existingLinks);
+        requests.forEach(finder::search);
         // A link can affect a request that precedes it in the list, because repeated requests are listed only once.
-        for (int pass = 0; pass < 2; pass++) {
+        if (!finder.plannedLinks.isEmpty()) {
             requests.forEach(finder::search);
         }
         return finder.found;
@@ -97,7 +98,8 @@ final class ReachablePathFinder {
         found.all().add(path);
         var direct = new Position(path, rest, position.links());
         var existingLink = existingLinks.apply(path);
-        if (position.links() >= MAX_LINKS || (!followsLastLink && rest.isEmpty())) {
+        boolean mayBeLink = existingLink.isPresent() || plannedLinks.containsKey(path);
+        if (!mayBeLink || position.links() >= MAX_LINKS || (!followsLastLink && rest.isEmpty())) {
             return List.of(direct);
         }
         var throughLinks = Stream.concat(existingLink.stream(), plannedLinks.getOrDefault(path, Set.of()).stream())

@@ -1,5 +1,6 @@
 package dev.runbook.engine.transport.shell.result;
 
+import com.google.common.base.Strings;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.model.HostQueryResult;
@@ -154,7 +155,7 @@ public final class QueryResultParser {
             case 10 -> HostQueryResult.FileType.LINK;
             default -> HostQueryResult.FileType.OTHER;
         };
-        var mode = String.format("%04o", raw & 07777);
+        var mode = Strings.padStart(Integer.toOctalString(raw & 07777), 4, '0');
         boolean hasHardLinks = kind == HostQueryResult.FileType.FILE && Long.parseLong(field[7]) > 1;
         return new HostQueryResult.PathInfo(
                 kind,
