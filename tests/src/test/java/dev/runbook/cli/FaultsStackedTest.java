@@ -21,10 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests a failure in each restore step during the API downtime of a kubeadm cluster. {@link RestoreStackedTest} covers
- * a failed verification. The full suite has the cheaper counterparts under systemd, {@link FaultsExternalTest} and
- * {@link CrashExternalTest}.
+ * a failed verification.
  */
-@Tag("thorough")
 @Tag("fleet")
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
@@ -109,17 +107,20 @@ public class FaultsStackedTest {
 
     @ParameterizedTest
     @MethodSource("faultsWhileStopping")
+    @Tag("thorough")
     void rollsBackEveryHostWhenComponentCannotBeStopped(InjectedFault fault, @TempDir Path directory) {
         harness.assertFailsAndRollsBack(fault, directory);
     }
 
     @ParameterizedTest
     @MethodSource("faultsAfterStopping")
+    @Tag("thorough")
     void rollsBackEveryHostWhenRestoreStepFails(InjectedFault fault, @TempDir Path directory) {
         harness.assertFailsAndRollsBack(fault, directory);
     }
 
     @Test
+    @Tag("thorough")
     void rollsBackEveryHostWhenDataCannotBeSwitched(@TempDir Path directory) {
         harness.assertFailsAndRollsBack(takenPathForOldData("cp2", "/var/lib/etcd"), directory);
     }

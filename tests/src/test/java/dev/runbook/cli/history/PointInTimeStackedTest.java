@@ -89,7 +89,6 @@ class PointInTimeStackedTest {
 
     /** A kubeadm host has neither etcdctl nor zstd, and its member runs in a container. */
     @Test
-    @Tag("thorough")
     void archivesMemberInStaticPod(@TempDir Path directory) throws Exception {
         var cluster = ControlPlanes.stacked();
         var hosts = cluster.fleet().nodes();
