@@ -69,6 +69,7 @@
     <commons-text.version>1.15.0</commons-text.version>
     <commons-exec.version>1.6.0</commons-exec.version>
     <httpcore.version>5.5.1</httpcore.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jmustache.version>1.16</jmustache.version>
@@ -242,6 +243,11 @@
         <groupId>io.github.java-diff-utils</groupId>
         <artifactId>java-diff-utils</artifactId>
         <version>${java-diff-utils.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pcollections</groupId>
+        <artifactId>pcollections</artifactId>
+        <version>${pcollections.version}</version>
       </dependency>
       <!-- Objects are sent as JSON trees, so of the client's 22 model JARs only the kubeconfig model in "core" is needed. -->
       <dependency>

@@ -17,6 +17,13 @@
     <test.jar.skip>false</test.jar.skip>
   </properties>
 
+  <dependencies>
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+    </dependency>
+  </dependencies>
+
   <profiles>
     <profile>
       <id>tests</id>

@@ -18,15 +18,20 @@ import dev.runbook.engine.transport.NodeSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 
 /** Displays planning progress and any problems found, and records them for the report files. */
 public final class PlanningProgressPrinter implements PlanListener {
 
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
     private final ReportCollector reporting;
     private final Clock clock;
     private final boolean runsProbes;
     private final InventoryCheck inventoryCheck;
+    private final long startNanos = System.nanoTime();
+    private Duration nextProgress = PROGRESS_INTERVAL;
 
     public PlanningProgressPrinter(
             ReportCollector reporting, Clock clock, boolean runsProbes, InventoryCheck inventoryCheck) {
@@ -78,6 +83,16 @@ public final class PlanningProgressPrinter implements PlanListener {
     @Override
     public ProgressTracker onFactGathering(NodeSet fleet) {
         return FactGatheringProgress.start(reporting.terminal(), fleet, clock);
+    }
+
+    /** Prints from the planning thread instead of a timer, so that no line interrupts a prompt. */
+    @Override
+    public void onPlanningProgress(String description) {
+        var elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+        if (elapsed.compareTo(nextProgress) >= 0) {
+            nextProgress = elapsed.plus(PROGRESS_INTERVAL);
+            onNotice(description + ": " + elapsed.toSeconds() + " s elapsed");
+        }
     }
 
     @Override

@@ -243,7 +243,7 @@ record PathPredictor(PredictedHostState host, String path) {
     private PathPrediction predictTreeAttributes(RequestedFileAttributes requested) {
         return resolve("set the owner and mode of", true, toDirectory(requested), found -> {
             var after = host;
-            for (var name : listKnownPathsBelow(found.path())) {
+            for (var name : host.listPathsBelow(found.path())) {
                 var state = after.findPathState(name).orElseThrow();
                 if (state.findAttributes().isPresent()) {
                     after = new PathPredictor(after, name)
@@ -288,7 +288,7 @@ record PathPredictor(PredictedHostState host, String path) {
 
     private PredictedHostState forgetContentsBelow(String directory) {
         var after = host;
-        for (var name : listKnownPathsBelow(directory)) {
+        for (var name : host.listPathsBelow(directory)) {
             var state = host.findPathState(name).orElseThrow();
             if (state.findContentHash().isPresent()) {
                 after = after.withPath(
@@ -298,12 +298,6 @@ record PathPredictor(PredictedHostState host, String path) {
             }
         }
         return after;
-    }
-
-    private List<String> listKnownPathsBelow(String directory) {
-        return host.paths().keySet().stream()
-                .filter(name -> name.startsWith(directory + "/"))
-                .toList();
     }
 
     private PathPrediction predictLink(String target, boolean replacesFile) {

@@ -1,5 +1,7 @@
 package dev.runbook.api.facts;
 
+import dev.runbook.api.action.PluginQuery;
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedFileDetails;
 import dev.runbook.api.model.PredictedHostState;
@@ -42,9 +44,9 @@ public record Facts(
         hosts = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(hosts));
         groups = Map.copyOf(groups);
         unreachable = Collections.unmodifiableSet(new LinkedHashSet<>(unreachable));
-        paths = List.copyOf(paths);
-        units = List.copyOf(units);
-        queries = List.copyOf(queries);
+        paths = paths instanceof PathList ? paths : new PathList(paths);
+        units = units instanceof UnitList ? units : new UnitList(units);
+        queries = queries instanceof QueryList ? queries : new QueryList(queries);
         pluginFacts = List.copyOf(pluginFacts);
     }
 
@@ -56,7 +58,12 @@ public record Facts(
 
     /** Returns a plugin's facts, or empty if no step required them. */
     public <T extends PluginFacts> Optional<T> find(Class<T> type) {
-        return pluginFacts.stream().filter(type::isInstance).map(type::cast).findFirst();
+        for (var facts : pluginFacts) {
+            if (type.isInstance(facts)) {
+                return Optional.of(type.cast(facts));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns a copy with the given facts, which replace any facts of the same class. */
@@ -100,28 +107,79 @@ public record Facts(
 
     /** Returns a unit that a step requested, by the name in the request. */
     public Optional<InspectedUnit> findUnit(String host, String name) {
-        return units.stream()
-                .filter(unit -> unit.host().equals(host) && unit.name().equals(name))
-                .findFirst();
+        return listUnits(host).stream().filter(unit -> unit.name().equals(name)).findFirst();
+    }
+
+    /** Returns the units that steps requested on a host. */
+    public List<InspectedUnit> listUnits(String host) {
+        return ((UnitList) units).getIndex(host);
+    }
+
+    /** Returns the inspected paths of a host that have a {@link InspectedPath#readOnlyReason}. */
+    public List<InspectedPath> listReadOnlyPaths(String host) {
+        return ((PathList) paths).getIndex(host).readOnly();
+    }
+
+    /** Returns the state of a path before the run, or empty if the path was not inspected. */
+    public Optional<PathState> findPathState(String host, String path) {
+        return ((PathList) paths).getIndex(host).state().findPathState(path);
+    }
+
+    /** Returns the result of a query that a step requested on a host, or empty if the query did not run. */
+    public Optional<HostQueryResult> findResult(String host, PluginQuery query) {
+        return Optional.ofNullable(((QueryList) queries).getIndex(host).get(query));
     }
 
     /** Returns the state of a host before the first step. */
     public PredictedHostState createInitialState(String host) {
-        var states = new TreeMap<String, PathState>();
-        var hardLinks = new HashMap<String, String>();
-        var mounts = new HashMap<String, String>();
-        for (var inspected : paths) {
-            if (inspected.host().equals(host)) {
-                states.put(inspected.path(), inspected.state());
-                inspected.sharedInode().ifPresent(inode -> hardLinks.put(inspected.path(), inode));
-                inspected.mount().ifPresent(mount -> mounts.put(inspected.path(), mount));
-            }
-        }
-        var state = new PredictedHostState(
-                states, new TreeMap<>(), false, new PredictedFileDetails(hardLinks, mounts, Set.of(), Set.of(), false));
+        var state = ((PathList) paths).getIndex(host).state();
         for (var facts : pluginFacts) {
             state = facts.addToInitialState(host, state);
         }
         return state;
+    }
+
+    private record HostPaths(PredictedHostState state, List<InspectedPath> readOnly) {}
+
+    private static final class PathList extends HostIndexedList<InspectedPath, HostPaths> {
+        PathList(List<InspectedPath> paths) {
+            super(paths, InspectedPath::host, PathList::buildIndex);
+        }
+
+        private static HostPaths buildIndex(List<InspectedPath> paths) {
+            var states = new TreeMap<String, PathState>();
+            var hardLinks = new HashMap<String, String>();
+            var mounts = new HashMap<String, String>();
+            var readOnly = new ArrayList<InspectedPath>();
+            for (var inspected : paths) {
+                states.put(inspected.path(), inspected.state());
+                inspected.sharedInode().ifPresent(inode -> hardLinks.put(inspected.path(), inode));
+                inspected.mount().ifPresent(mount -> mounts.put(inspected.path(), mount));
+                if (inspected.readOnlyReason().isPresent()) {
+                    readOnly.add(inspected);
+                }
+            }
+            var details = new PredictedFileDetails(hardLinks, mounts, Set.of(), Set.of(), false);
+            return new HostPaths(
+                    new PredictedHostState(states, new TreeMap<>(), false, details), List.copyOf(readOnly));
+        }
+    }
+
+    private static final class UnitList extends HostIndexedList<InspectedUnit, List<InspectedUnit>> {
+        UnitList(List<InspectedUnit> units) {
+            super(units, InspectedUnit::host, List::copyOf);
+        }
+    }
+
+    private static final class QueryList extends HostIndexedList<AnsweredQuery, Map<PluginQuery, HostQueryResult>> {
+        QueryList(List<AnsweredQuery> queries) {
+            super(queries, AnsweredQuery::host, QueryList::buildIndex);
+        }
+
+        private static Map<PluginQuery, HostQueryResult> buildIndex(List<AnsweredQuery> queries) {
+            var results = new HashMap<PluginQuery, HostQueryResult>();
+            queries.forEach(answered -> results.putIfAbsent(answered.query(), answered.result()));
+            return results;
+        }
     }
 }

@@ -6,14 +6,24 @@ import java.util.regex.Pattern;
 
 /** Evaluates octal modes and symbolic modes such as {@code u=rw,go-w} as Ansible does. */
 public final class FileMode {
-    private static final Pattern OCTAL = Pattern.compile("[0-7]{3,4}");
+
     private static final Pattern CLAUSE = Pattern.compile("(a|[ugo]*)([-+=][-+=rwxXstugo]*)");
     private static final Pattern OPERATION = Pattern.compile("[-+=][a-zX]*");
 
     private FileMode() {}
 
     public static boolean isOctal(String mode) {
-        return OCTAL.matcher(mode).matches();
+        for (int index = 0; index < mode.length(); index++) {
+            if (mode.charAt(index) < '0' || mode.charAt(index) > '7') {
+                return false;
+            }
+        }
+        return mode.length() == 3 || mode.length() == 4;
+    }
+
+    /** Returns the lowest twelve bits of a mode as four octal digits. */
+    public static String format(int mode) {
+        return Integer.toOctalString(010000 | (mode & 07777)).substring(1);
     }
 
     /** Returns an equivalent mode that does not depend on the umask, as a clause such as {@code +x} does. */
@@ -69,7 +79,7 @@ public final class FileMode {
             }
             result = clause.charAt(1) == '-' ? result & ~bits : result | bits;
         }
-        return "%04o".formatted(result);
+        return format(result);
     }
 
     private static int toBits(char permission, int mode, boolean isDirectory) {

@@ -6,7 +6,7 @@ public record PathAttributes(String mode, int uid, int gid) {
     public static final PathAttributes PRIVATE_DIRECTORY = new PathAttributes("0700", 0, 0);
 
     public PathAttributes {
-        if (!mode.matches("[0-7]{3,4}")) {
+        if (!FileMode.isOctal(mode)) {
             throw new IllegalArgumentException("the file mode must be three or four octal digits, not " + mode);
         }
         if (uid < 0 || gid < 0) {

@@ -2,11 +2,10 @@ package dev.runbook.api.model;
 
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 
 /** The result of resolving a path in the predicted state of a host, as the kernel would resolve it. */
 public sealed interface PathResolution {
@@ -36,8 +35,19 @@ public sealed interface PathResolution {
 
     /** Returns the names in a path. The name {@code .} is included, because it requires a directory before it. */
     static List<String> splitNames(String path) {
-        var names = Arrays.stream((path.endsWith("/") ? path + "." : path).split("/"));
-        return names.filter(name -> !name.isEmpty()).toList();
+        var names = new ArrayList<String>();
+        for (int start = 0; start < path.length(); ) {
+            int slash = path.indexOf('/', start);
+            int end = slash < 0 ? path.length() : slash;
+            if (end > start) {
+                names.add(path.substring(start, end));
+            }
+            start = end + 1;
+        }
+        if (path.endsWith("/")) {
+            names.add(".");
+        }
+        return names;
     }
 
     /**
@@ -129,7 +139,9 @@ public sealed interface PathResolution {
      * meaning depends on the symbolic links before it.
      */
     static String tidy(String path) {
-        return splitNames(path).stream().filter(name -> !name.equals(".")).collect(Collectors.joining("/", "/", ""));
+        var names = new ArrayList<>(splitNames(path));
+        names.removeIf("."::equals);
+        return "/" + String.join("/", names);
     }
 
     /** Returns whether a path is known to lead to a directory. */

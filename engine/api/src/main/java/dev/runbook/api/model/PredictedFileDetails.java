@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.pcollections.TreePSet;
 
 /**
  * What a plan knows about the files of a host in addition to the state of each path.
@@ -26,8 +27,12 @@ public record PredictedFileDetails(
     public PredictedFileDetails {
         hardLinks = Map.copyOf(hardLinks);
         mounts = Map.copyOf(mounts);
-        guessedAttributes = Set.copyOf(guessedAttributes);
-        changedPaths = Set.copyOf(changedPaths);
+        guessedAttributes = toPersistent(guessedAttributes);
+        changedPaths = toPersistent(changedPaths);
+    }
+
+    private static TreePSet<String> toPersistent(Set<String> paths) {
+        return paths instanceof TreePSet<String> persistent ? persistent : TreePSet.from(paths);
     }
 
     public PredictedFileDetails asStale() {
@@ -35,25 +40,23 @@ public record PredictedFileDetails(
     }
 
     public PredictedFileDetails withChangedPath(String path) {
-        var changed = new HashSet<>(changedPaths);
-        changed.add(path);
+        var changed = toPersistent(changedPaths).plus(path);
         return new PredictedFileDetails(hardLinks, mounts, guessedAttributes, changed, isStale);
     }
 
     /** Returns the details after a path and everything below it have been removed or replaced. */
     public PredictedFileDetails withoutTree(String path) {
+        if (hardLinks.isEmpty()) {
+            return this;
+        }
         var links = new HashMap<>(hardLinks);
         links.keySet().removeIf(other -> other.equals(path) || other.startsWith(path + "/"));
         return new PredictedFileDetails(links, mounts, guessedAttributes, changedPaths, isStale);
     }
 
     public PredictedFileDetails withGuessedAttributes(String path, boolean isGuessed) {
-        var guessed = new HashSet<>(guessedAttributes);
-        if (isGuessed) {
-            guessed.add(path);
-        } else {
-            guessed.remove(path);
-        }
+        var before = toPersistent(guessedAttributes);
+        var guessed = isGuessed ? before.plus(path) : before.minus(path);
         return new PredictedFileDetails(hardLinks, mounts, guessed, changedPaths, isStale);
     }
 

@@ -1,12 +1,16 @@
 package dev.runbook.api.model;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pcollections.TreePMap;
 
 /**
  * The state of a host between two steps, as predicted by a plan. A path that was not queried has no entry, which means
- * that it is unknown whether the path exists.
+ * that it is unknown whether the path exists. A changed state shares its structure with the original, so a change
+ * does not copy the other paths.
  *
  * @param units whether each systemd unit is running
  * @param hasUntrackedChanges whether a command has changed the host. The command may have changed any path, so a step
@@ -18,12 +22,16 @@ public record PredictedHostState(
         boolean hasUntrackedChanges,
         PredictedFileDetails files) {
     public PredictedHostState {
-        paths = java.util.Collections.unmodifiableSortedMap(new TreeMap<>(paths));
-        units = java.util.Collections.unmodifiableSortedMap(new TreeMap<>(units));
+        paths = toPersistent(paths);
+        units = toPersistent(units);
+    }
+
+    private static <V> TreePMap<String, V> toPersistent(SortedMap<String, V> map) {
+        return map instanceof TreePMap<String, V> persistent ? persistent : TreePMap.fromSortedMap(map);
     }
 
     public static PredictedHostState withUnknownState() {
-        return new PredictedHostState(new TreeMap<>(), new TreeMap<>(), false, PredictedFileDetails.NONE);
+        return new PredictedHostState(TreePMap.empty(), TreePMap.empty(), false, PredictedFileDetails.NONE);
     }
 
     public Optional<PathState> findPathState(String path) {
@@ -40,28 +48,37 @@ public record PredictedHostState(
         return findPathState(path).filter(PathState.TextFile.class::isInstance).map(PathState.TextFile.class::cast);
     }
 
+    /** Returns the paths below a directory that have an entry, in sorted order. */
+    public List<String> listPathsBelow(String directory) {
+        var all = toPersistent(paths);
+        var prefix = directory + "/";
+        var below = new ArrayList<String>();
+        for (var path = all.ceilingKey(prefix); path != null && path.startsWith(prefix); path = all.higherKey(path)) {
+            below.add(path);
+        }
+        return below;
+    }
+
     public boolean isUnitRunning(String unit) {
         return units.getOrDefault(unit, false);
     }
 
     public PredictedHostState withPath(String path, PathState state) {
-        var next = new TreeMap<>(paths);
-        next.put(path, state);
+        var next = toPersistent(paths).plus(path, state);
         return new PredictedHostState(next, units, hasUntrackedChanges, files);
     }
 
     public PredictedHostState withoutDirectory(String directory) {
-        var next = new TreeMap<>(paths);
-        next.keySet().removeIf(path -> path.startsWith(directory + "/"));
-        next.put(directory, new PathState.AbsentPath());
+        var next = toPersistent(paths).minusAll(listPathsBelow(directory)).plus(directory, new PathState.AbsentPath());
         return new PredictedHostState(next, units, hasUntrackedChanges, files);
     }
 
     /** Returns the state after a path is replaced. The known paths below it become absent. */
     public PredictedHostState withTreeReplaced(String path, PathState state) {
-        var next = new TreeMap<>(paths);
-        next.subMap(path + "/", path + (char) ('/' + 1)).replaceAll((_, _) -> new PathState.AbsentPath());
-        next.put(path, state);
+        var next = toPersistent(paths).plus(path, state);
+        for (var below : listPathsBelow(path)) {
+            next = next.plus(below, new PathState.AbsentPath());
+        }
         return new PredictedHostState(next, units, hasUntrackedChanges, files.withoutTree(path));
     }
 
@@ -88,8 +105,7 @@ public record PredictedHostState(
     }
 
     public PredictedHostState withSystemdUnitState(String unit, boolean runs) {
-        var next = new TreeMap<>(units);
-        next.put(unit, runs);
+        var next = toPersistent(units).plus(unit, runs);
         return new PredictedHostState(paths, next, hasUntrackedChanges, files);
     }
 

@@ -2,6 +2,7 @@ package dev.runbook.api.model;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,6 +28,10 @@ public record RequestedFileAttributes(
     private static final Set<Integer> MISREAD_MODES =
             Set.of(0400, 0500, 0550, 0555, 0640, 0644, 0660, 0664, 0711, 0770, 0777, 01777, 02750, 02755, 02775, 04755);
 
+    private static final Pattern OCTAL_PREFIX = Pattern.compile("^0o?(?=[0-7]{4}$)|^0o");
+    private static final Pattern ID = Pattern.compile("-?[0-9]{1,10}");
+    private static final Pattern NAME = Pattern.compile("(?![-+ 0-9]*\\z)[^:\\p{Cntrl}]+");
+
     public RequestedFileAttributes(Optional<String> mode, Optional<Integer> owner, Optional<Integer> group) {
         this(mode, owner, group, Optional.empty(), Optional.empty());
     }
@@ -37,7 +42,7 @@ public record RequestedFileAttributes(
      * @throws IllegalArgumentException if a value is invalid
      */
     public static RequestedFileAttributes parse(Optional<String> mode, Optional<String> owner, Optional<String> group) {
-        mode.filter(text -> text.matches("[1-7][0-7]{2,3}"))
+        mode.filter(text -> FileMode.isOctal(text) && !text.startsWith("0"))
                 .map(Integer::valueOf)
                 .filter(MISREAD_MODES::contains)
                 .ifPresent(number -> {
@@ -48,7 +53,7 @@ public record RequestedFileAttributes(
         var uid = owner.flatMap(text -> parseId("owner", text));
         var gid = group.flatMap(text -> parseId("group", text));
         var attributes = new RequestedFileAttributes(
-                mode.map(text -> text.replaceFirst("^0o?(?=[0-7]{4}$)|^0o", "")),
+                mode.map(text -> OCTAL_PREFIX.matcher(text).replaceFirst("")),
                 uid,
                 gid,
                 uid.isEmpty() ? owner : Optional.empty(),
@@ -58,10 +63,10 @@ public record RequestedFileAttributes(
     }
 
     private static Optional<Integer> parseId(String field, String text) {
-        if (text.matches("-?[0-9]{1,10}") && Math.abs(Long.parseLong(text)) <= Integer.MAX_VALUE) {
+        if (ID.matcher(text).matches() && Math.abs(Long.parseLong(text)) <= Integer.MAX_VALUE) {
             return Optional.of(Integer.parseInt(text));
         }
-        if (text.matches("[-+ 0-9]*") || !text.matches("[^:\\p{Cntrl}]+")) {
+        if (!NAME.matcher(text).matches()) {
             throw new IllegalArgumentException(
                     "`" + field + "` must be one name, or an ID up to " + Integer.MAX_VALUE + ", not \"" + text + "\"");
         }

@@ -72,7 +72,10 @@ public record ModuleArguments(Map<String, Object> values, Set<String> flags) {
     /** Converts the values that Ansible accepts for a boolean argument. */
     public static Optional<Boolean> parseBoolean(Object value) {
         var text = value.toString().strip().toLowerCase(Locale.ROOT);
-        return Optional.of(text.matches("y|yes|on|1|true|t"))
-                .filter(holds -> holds || text.matches("n|no|off|0|false|f"));
+        return switch (text) {
+            case "y", "yes", "on", "1", "true", "t" -> Optional.of(true);
+            case "n", "no", "off", "0", "false", "f" -> Optional.of(false);
+            default -> Optional.empty();
+        };
     }
 }

@@ -7,6 +7,7 @@ import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.SimulatedHost;
+import dev.runbook.api.model.FileMode;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathResolution;
@@ -18,7 +19,7 @@ import dev.runbook.api.model.Sha256;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * Finds out whether paths are up to date when the predicted state lacks their content, as for private files and
@@ -131,8 +132,8 @@ final class PathComparison {
             var words = line.split(" ", 3);
             int mode = Integer.parseInt(words[0], 16);
             int type = mode & TYPE_MASK;
-            var found = new PathAttributes(
-                    "%04o".formatted(mode & ~TYPE_MASK), Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+            var found =
+                    new PathAttributes(FileMode.format(mode), Integer.parseInt(words[1]), Integer.parseInt(words[2]));
             return (type == LINK ? requested.withMode(Optional.empty()) : requested)
                     .applyTo(found, type == DIRECTORY)
                     .isEquivalentTo(found);
@@ -146,16 +147,21 @@ final class PathComparison {
                 || !found.equals(PathResolution.resolve(initial, path, true))) {
             return false;
         }
+        Predicate<String> affectsPath = changed -> overlaps(changed, found.path())
+                || (found.state() instanceof PathState.Directory && mayShareInodes(initial, changed));
         // Other actions change the predicted paths without being listed.
-        var differing = state.paths().keySet().stream()
-                .filter(other -> !state.findPathState(other).equals(initial.findPathState(other)));
-        return Stream.concat(state.files().changedPaths().stream(), differing)
-                .noneMatch(changed -> overlaps(changed, found.path())
-                        || (found.state() instanceof PathState.Directory && mayShareInodes(initial, changed)));
+        return state.files().changedPaths().stream().noneMatch(affectsPath)
+                && state.paths().keySet().stream()
+                        .filter(affectsPath)
+                        .allMatch(other -> state.findPathState(other).equals(initial.findPathState(other)));
     }
 
     private static boolean overlaps(String first, String second) {
-        return (first + "/").startsWith(second + "/") || second.startsWith(first + "/");
+        return first.equals(second) || isBelow(first, second) || isBelow(second, first);
+    }
+
+    private static boolean isBelow(String path, String directory) {
+        return path.startsWith("/", directory.length()) && path.startsWith(directory);
     }
 
     /** The plan does not know the hard links in a tree, through which a change of attributes may reach it. */

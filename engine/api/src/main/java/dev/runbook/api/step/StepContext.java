@@ -1,7 +1,6 @@
 package dev.runbook.api.step;
 
 import dev.runbook.api.action.PluginQuery;
-import dev.runbook.api.facts.AnsweredQuery;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.model.HostQueryResult;
@@ -56,11 +55,7 @@ public record StepContext(
 
     /** Returns the result of a query on any host of the run, like {@link #findResult}. */
     public Optional<HostQueryResult> findResultOn(String host, PluginQuery query) {
-        return facts.queries().stream()
-                .filter(answered ->
-                        answered.host().equals(host) && answered.query().equals(query))
-                .map(AnsweredQuery::result)
-                .findFirst();
+        return facts.findResult(host, query);
     }
 
     /** Returns the identity of this host and of the user that runs the step. */
@@ -74,7 +69,8 @@ public record StepContext(
     }
 
     public PredictedHostState getPredictedStateOf(String host) {
-        return states.getOrDefault(host, PredictedHostState.withUnknownState());
+        var state = states.get(host);
+        return state == null ? PredictedHostState.withUnknownState() : state;
     }
 
     /**

@@ -25,6 +25,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One interpreter, and how its stages so far relate to the plan. A live run and a replay make the same calls. */
@@ -55,6 +56,10 @@ final class Evaluation implements AutoCloseable {
     Evaluation(Interpreter interpreter, ResultsFile results) {
         this.interpreter = interpreter;
         this.results = results;
+    }
+
+    void setTaskListener(IntConsumer listener) {
+        interpreter.setTaskListener(listener);
     }
 
     Progress start() {

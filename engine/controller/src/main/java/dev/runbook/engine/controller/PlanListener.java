@@ -33,6 +33,9 @@ public interface PlanListener {
         return ProgressTracker.NONE;
     }
 
+    /** Called many times while a large plan is computed, with a text such as "Planned 20 of 200 steps". Calls do not overlap. */
+    default void onPlanningProgress(String description) {}
+
     /** Called once the plan is known. A saved plan can still be rejected afterwards if the hosts have changed. */
     default void onPlan(Plan plan) {}
 }

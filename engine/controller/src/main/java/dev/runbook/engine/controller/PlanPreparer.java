@@ -48,6 +48,7 @@ final class PlanPreparer {
     private final RunbookLoadRequest request;
     private final boolean strict;
     private final PlanListener listener;
+    private final PlanningProgress planningProgress;
     private final ControllerFileAccess files;
     private final List<FactProvider> providers;
 
@@ -58,6 +59,7 @@ final class PlanPreparer {
         this.request = request.withVariablesNextToRunbook();
         this.strict = strict;
         this.listener = listener;
+        this.planningProgress = new PlanningProgress(listener);
         this.files = new LocalFileReader(request.environment().remote());
         this.providers = engine.catalog().extensions(FactProvider.class);
     }
@@ -119,6 +121,7 @@ final class PlanPreparer {
         var lint = new Linter.LintResult(List.of(), List.of());
         var driver = new StageDriver(
                 engine, request, loaded, run, hostFacts, listener.isProbeExecutionAllowed(), new ResultsFile());
+        driver.setTaskListener(planningProgress::onTaskEvaluated);
         PlanResult result = null;
         try {
             result = switch (driver.start()) {
@@ -130,6 +133,8 @@ final class PlanPreparer {
         } catch (PlaybookHostReader.UnreadableHostException e) {
             return new PlanResult.PreflightFailure(withInventoryWarnings(loaded, e.problems));
         } finally {
+            // A run displays its own progress.
+            driver.setTaskListener(_ -> {});
             if (!(result instanceof PlanResult.PreparedPlan prepared
                     && prepared.driver().equals(Optional.of(driver)))) {
                 driver.close();
@@ -306,7 +311,7 @@ final class PlanPreparer {
         var resolver = new SecretResolver(
                 loaded.inventory(),
                 stages.map(known -> known.driver().secrets()).orElse(Secrets.of(loaded.inputs())));
-        var planner = new StagePlanner(engine, fleet, run, files, resolver);
+        var planner = new StagePlanner(engine, fleet, run, files, resolver, planningProgress::onStepPlanned);
         var context = stages.map(Stages::createContext).orElseGet(StageContext::ofOnlyStage);
         try {
             var first = planner.plan(loaded, context, facts, skippedHostWarnings);

@@ -21,6 +21,7 @@ import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.journal.StepVerdict;
 import dev.runbook.engine.runtime.journal.SupplementaryPlanData;
 import dev.runbook.engine.runtime.plan.Plan;
+import dev.runbook.engine.runtime.plan.Planner;
 import dev.runbook.engine.runtime.plan.StageContext;
 import dev.runbook.engine.transport.LocalFileReader;
 import dev.runbook.engine.transport.NodeSet;
@@ -39,6 +40,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,6 +90,11 @@ public final class StageDriver implements StageSource, AutoCloseable {
                 new SecretResolver(loaded.inventory(), secrets),
                 allowsCommands);
         evaluation = createEvaluation();
+    }
+
+    /** See {@link Interpreter#setTaskListener}. */
+    void setTaskListener(IntConsumer listener) {
+        evaluation.setTaskListener(listener);
     }
 
     private Evaluation createEvaluation() {
@@ -321,7 +328,7 @@ public final class StageDriver implements StageSource, AutoCloseable {
         // An earlier stage may have written files on the controller, so nothing that was read from them is reused.
         var files = new LocalFileReader(request.environment().remote());
         var resolver = new SecretResolver(loaded.inventory(), secrets());
-        var planned = new StagePlanner(engine, fleet, run, files, resolver)
+        var planned = new StagePlanner(engine, fleet, run, files, resolver, Planner.ProgressListener.NONE)
                 .plan(
                         steps,
                         StageContext.of(evaluation.earlierStages(), stage),

@@ -23,7 +23,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Queries the facts that the steps of one stage request, and plans that stage. Changes nothing. */
-record StagePlanner(Engine engine, NodeSet fleet, RunIdentity run, ControllerFileAccess files, SecretResolver secrets) {
+record StagePlanner(
+        Engine engine,
+        NodeSet fleet,
+        RunIdentity run,
+        ControllerFileAccess files,
+        SecretResolver secrets,
+        Planner.ProgressListener progress) {
 
     record PlannedStage(Plan plan, StageLayout layout) {}
 
@@ -70,7 +76,7 @@ record StagePlanner(Engine engine, NodeSet fleet, RunIdentity run, ControllerFil
             List<Problem> skippedHostWarnings)
             throws RejectedStageException, UsageException {
         var planner = new Planner(engine.catalog(), loaded, addRequestedFacts(loaded, facts), run, files, context);
-        var plan = requirePlan(planner.planStage(skippedHostWarnings));
+        var plan = requirePlan(planner.planStage(skippedHostWarnings, progress));
         var preflights = engine.catalog().extensions(PlanPreflight.class);
         for (var preflight : preflights) {
             plan = preflight.completePlanFromHosts(plan, fleet);
@@ -97,9 +103,11 @@ record StagePlanner(Engine engine, NodeSet fleet, RunIdentity run, ControllerFil
             throws RejectedStageException {
         var planner = new Planner(engine.catalog(), all, addRequestedFacts(all, facts), run, files, context);
         // The warning about tasks without an undo is replaced by one for the whole run.
-        var expected = requirePlan(planner.planStage(first.warnings().stream()
-                .filter(warning -> !warning.code().equals("no-undo"))
-                .toList()));
+        var expected = requirePlan(planner.planStage(
+                first.warnings().stream()
+                        .filter(warning -> !warning.code().equals("no-undo"))
+                        .toList(),
+                progress));
         // A later stage can make a file private, which also hides the diffs of the first stage.
         var steps = first.steps().stream().map(planner::concealPrivateFiles).toList();
         return new Plan(

@@ -24,7 +24,11 @@ public final class LazyMap extends AbstractMap<Object, Object> {
      */
     public static final String UNAVAILABLE_KEYS = "_unavailable";
 
-    private final Set<Object> keys;
+    private Set<Object> keys;
+
+    /** Whether the keys belong to the creator of this mapping, and so must be copied before a change. */
+    private boolean sharesKeys;
+
     private final Function<Object, Object> loader;
     private final Function<Object, Object> fallback;
     private final Map<Object, Object> loaded = new HashMap<>();
@@ -39,6 +43,14 @@ public final class LazyMap extends AbstractMap<Object, Object> {
         this.keys = new LinkedHashSet<>(keys);
         this.loader = loader;
         this.fallback = fallback;
+    }
+
+    /** Creates a mapping without copying its keys, which must never change. {@code loader} also handles other keys. */
+    public static LazyMap withSharedKeys(Set<?> keys, Function<Object, Object> loader) {
+        var map = new LazyMap(List.of(), loader, loader);
+        map.keys = Collections.unmodifiableSet(keys);
+        map.sharesKeys = true;
+        return map;
     }
 
     /** Returns a copy of a mapping that converts each value when it is read. */
@@ -95,14 +107,14 @@ public final class LazyMap extends AbstractMap<Object, Object> {
 
     @Override
     public @Nullable Object put(Object key, Object value) {
-        keys.add(key);
+        getOwnKeys().add(key);
         return loaded.put(key, value);
     }
 
     @Override
     public @Nullable Object remove(Object key) {
         var value = get(key);
-        keys.remove(key);
+        getOwnKeys().remove(key);
         loaded.remove(key);
         return value;
     }
@@ -134,5 +146,13 @@ public final class LazyMap extends AbstractMap<Object, Object> {
 
     Collection<Object> listLoadedValues() {
         return loaded.values();
+    }
+
+    private Set<Object> getOwnKeys() {
+        if (sharesKeys) {
+            keys = new LinkedHashSet<>(keys);
+            sharesKeys = false;
+        }
+        return keys;
     }
 }

@@ -100,7 +100,9 @@ public final class TaskSyntax {
 
     /** Returns a module without its {@link #COLLECTION}. */
     public static String removeCollection(String module) {
-        return COLLECTION_PREFIX.matcher(module).replaceFirst("");
+        return module.indexOf('.') < 0
+                ? module
+                : COLLECTION_PREFIX.matcher(module).replaceFirst("");
     }
 
     static boolean isLoop(String key) {

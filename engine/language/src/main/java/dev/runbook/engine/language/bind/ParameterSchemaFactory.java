@@ -12,16 +12,20 @@ import dev.runbook.api.step.OctalMode;
 import dev.runbook.api.step.OneOrMany;
 import dev.runbook.api.step.RelativeToRunbook;
 import dev.runbook.api.step.ValueType;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.regex.Pattern;
 
 /** Derives parameter type descriptions from Java types. */
@@ -54,7 +58,40 @@ public final class ParameterSchemaFactory {
         }
     };
 
+    /** The accessors of each record by YAML name. A plugin need not have made its record public. */
+    private static final ClassValue<Map<String, Method>> ACCESSORS = new ClassValue<>() {
+        @Override
+        protected Map<String, Method> computeValue(Class<?> type) {
+            var accessors = new LinkedHashMap<String, Method>();
+            for (var component : type.getRecordComponents()) {
+                var accessor = component.getAccessor();
+                accessor.setAccessible(true);
+                accessors.put(toYamlName(component.getName()), accessor);
+            }
+            return accessors;
+        }
+    };
+
+    private static final ClassValue<Constructor<?>> CONSTRUCTORS = new ClassValue<>() {
+        @Override
+        protected Constructor<?> computeValue(Class<?> type) {
+            var types = Arrays.stream(type.getRecordComponents()).map(RecordComponent::getType);
+            try {
+                var constructor = type.getDeclaredConstructor(types.toArray(Class<?>[]::new));
+                constructor.setAccessible(true);
+                return constructor;
+            } catch (NoSuchMethodException e) {
+                throw new IllegalStateException(type + " has no canonical constructor", e);
+            }
+        }
+    };
+
     private ParameterSchemaFactory() {}
+
+    /** Returns the canonical constructor of a record, which a plugin need not have made public. */
+    static Constructor<?> getConstructor(Class<? extends Record> type) {
+        return CONSTRUCTORS.get(type);
+    }
 
     public static ParameterSchema.RecordSchema ofRecord(Class<? extends Record> type) {
         return RECORDS.get(type);
@@ -80,15 +117,17 @@ public final class ParameterSchemaFactory {
         return WORD_START.matcher(component).replaceAll("_$1").toLowerCase(Locale.ROOT);
     }
 
-    /** Returns a component of a record, which a plugin need not have made public. */
-    public static Object readComponent(Record record, RecordComponent component) {
-        try {
-            var accessor = component.getAccessor();
-            accessor.setAccessible(true);
-            return accessor.invoke(record);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot read " + component + " of " + record.getClass(), e);
+    /** Returns the components of a record by YAML name, in the order of their declaration. */
+    public static SequencedMap<String, Object> readComponents(Record record) {
+        var components = new LinkedHashMap<String, Object>();
+        for (var accessor : ACCESSORS.get(record.getClass()).entrySet()) {
+            try {
+                components.put(accessor.getKey(), accessor.getValue().invoke(record));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot read " + accessor.getKey() + " of " + record.getClass(), e);
+            }
         }
+        return components;
     }
 
     private static ParameterSchema.ParameterField toField(RecordComponent component) {

@@ -7,7 +7,6 @@ import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.language.expression.EvaluationResult;
 import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.expression.Template;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,18 +19,17 @@ record StaticParameterConverter(Map<String, Object> inputs) {
     /** Partially evaluates the fields of a parameter record. */
     RawStepParameter convertFields(ParameterSchema.RecordSchema shape, ParameterValue slot) {
         Map<String, RawStepParameter> fields = new LinkedHashMap<>();
-        var components = extractRecordComponents(shape, slot);
+        var components = extractRecordComponents(slot);
         for (var index = 0; index < components.size(); index++) {
             fields.put(shape.fields().get(index).name(), convert(components.get(index)));
         }
         return new RawStepParameter.MappingValue(fields);
     }
 
-    static List<ParameterValue> extractRecordComponents(ParameterSchema.RecordSchema shape, ParameterValue slot) {
+    static List<ParameterValue> extractRecordComponents(ParameterValue slot) {
         if (slot instanceof ParameterValue.ConstantParameter(Record instance)) {
-            return Arrays.stream(shape.type().getRecordComponents())
-                    .<ParameterValue>map(component -> new ParameterValue.ConstantParameter(
-                            ParameterSchemaFactory.readComponent(instance, component)))
+            return ParameterSchemaFactory.readComponents(instance).values().stream()
+                    .<ParameterValue>map(ParameterValue.ConstantParameter::new)
                     .toList();
         }
         return slot instanceof ParameterValue.RecordParameter fields ? fields.components() : List.of();
@@ -92,15 +90,7 @@ record StaticParameterConverter(Map<String, Object> inputs) {
                 new StaticParameterConverter(Map.of()).convert(unfinished.parameters());
             case JinjaValue.Secret secret -> convertConstant(secret.text());
             case SecretText _, MessageText _ -> new RawStepParameter.ConstantValue(value.toString());
-            case Record instance -> {
-                Map<String, RawStepParameter> fields = new LinkedHashMap<>();
-                for (var component : instance.getClass().getRecordComponents()) {
-                    fields.put(
-                            ParameterSchemaFactory.toYamlName(component.getName()),
-                            convertConstant(ParameterSchemaFactory.readComponent(instance, component)));
-                }
-                yield new RawStepParameter.MappingValue(fields);
-            }
+            case Record instance -> convertConstant(ParameterSchemaFactory.readComponents(instance));
             default -> new RawStepParameter.ConstantValue(value);
         };
     }

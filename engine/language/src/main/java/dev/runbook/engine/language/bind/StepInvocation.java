@@ -74,7 +74,7 @@ public final class StepInvocation<P extends Record> {
         if (index < 0 || inherited.isEmpty()) {
             return this;
         }
-        var components = new ArrayList<>(StaticParameterConverter.extractRecordComponents(shape, parameters));
+        var components = new ArrayList<>(StaticParameterConverter.extractRecordComponents(parameters));
         components.set(index, inherited.with(components.get(index)).toParameter());
         return new StepInvocation<>(
                 type,

@@ -60,8 +60,8 @@ public final class StepParameterBinder {
                         new YamlValue.Mapping(entry.key().position(), List.of(entry)),
                         entry.key().position(),
                         InheritedEnvironment.KEY))
-                .map(slot -> inherited.with(StaticParameterConverter.extractRecordComponents(shape, slot)
-                        .getFirst()))
+                .map(slot -> inherited.with(
+                        StaticParameterConverter.extractRecordComponents(slot).getFirst()))
                 .orElse(inherited);
     }
 

@@ -27,12 +27,10 @@ import dev.runbook.engine.language.bind.ParameterSchema.SecretSchema;
 import dev.runbook.engine.language.bind.ParameterSchema.StringSchema;
 import dev.runbook.engine.language.expression.ScalarFormatter;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
-import java.lang.reflect.RecordComponent;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -149,12 +147,9 @@ record ValueConverter(InvocationEnvironment environment, SourcePosition position
      *     values
      */
     Optional<Object> constructRecord(RecordSchema shape, List<Object> values, Optional<YamlValue> source) {
-        var types = Arrays.stream(shape.type().getRecordComponents()).map(RecordComponent::getType);
         try {
-            var constructor = shape.type().getDeclaredConstructor(types.toArray(Class<?>[]::new));
-            // Make the constructor accessible, because the parameter record of a step type may be non-public.
-            constructor.setAccessible(true);
-            return Optional.of(constructor.newInstance(values.toArray()));
+            return Optional.of(
+                    ParameterSchemaFactory.getConstructor(shape.type()).newInstance(values.toArray()));
         } catch (ReflectiveOperationException e) {
             if (e.getCause() instanceof TextParseException invalid) {
                 var at = source.flatMap(value -> findScalar(value, invalid.text()))

@@ -50,21 +50,10 @@ public final class HostVariables {
 
     /** The state that all hosts of one evaluation share. */
     private record Evaluation(
-            Inventory inventory,
-            boolean revealsSecrets,
-            Map<String, InventoryHost> hostsByName,
-            Map<String, Object> views,
-            ArrayDeque<Scalar> stack) {
-        Evaluation(Inventory inventory, boolean revealsSecrets) {
-            this(inventory, revealsSecrets, new LinkedHashMap<>(), new HashMap<>(), new ArrayDeque<>());
-        }
+            Inventory inventory, boolean revealsSecrets, Map<String, Object> views, ArrayDeque<Scalar> stack) {
 
-        /** Indexes the hosts on first use, because most evaluations need only their own host. */
-        Map<String, InventoryHost> hosts() {
-            if (hostsByName.isEmpty()) {
-                inventory.hosts().forEach(host -> hostsByName.put(host.name(), host));
-            }
-            return hostsByName;
+        Evaluation(Inventory inventory, boolean revealsSecrets) {
+            this(inventory, revealsSecrets, new HashMap<>(), new ArrayDeque<>());
         }
     }
 
@@ -134,7 +123,7 @@ public final class HostVariables {
                 new LazyMap(
                         groups.keySet(),
                         group -> Objects.requireNonNull(groups.get(group)).subscriptOrder());
-            case "hostvars" -> new LazyMap(evaluation.hosts().keySet(), this::viewHost, this::viewHost);
+            case "hostvars" -> LazyMap.withSharedKeys(evaluation.inventory().hostNames(), this::viewHost);
             case "vars" ->
                 new LazyMap(host.vars().keySet(), key -> lookUp(key.toString()), key -> lookUp(key.toString()))
                         .withIncompleteKeys("the variables");
@@ -175,7 +164,7 @@ public final class HostVariables {
 
     /** Returns an entry of {@code hostvars}. As in Ansible, it has neither the runbook's variables nor its defaults. */
     private Object viewHost(Object name) {
-        var other = evaluation.hosts().getOrDefault(name, InventoryHost.IMPLICIT_LOCALHOST);
+        var other = evaluation.inventory().findHost(name.toString()).orElse(InventoryHost.IMPLICIT_LOCALHOST);
         if (!other.name().equals(name)) {
             return Undefined.of("host \"" + name + "\"");
         }

@@ -2,32 +2,59 @@ package dev.runbook.engine.language.inventory;
 
 import dev.runbook.engine.formats.yaml.YamlValue;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A merged inventory: its hosts in order of first appearance, and its groups, starting with {@code all}. Empty groups
  * are included.
- *
- * @param declared the inventory as its files declare it, if a runbook has added defaults or facts
  */
-public record Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> groups, Optional<Inventory> declared) {
+public final class Inventory {
+    private final List<InventoryHost> hosts;
+    private final Map<String, InventoryGroup> groups;
+    private final Optional<Inventory> declared;
+
+    /** The position of each host in {@link #hosts}, by name. */
+    private final Map<String, Integer> positions = new LinkedHashMap<>();
+
     public Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> groups) {
         this(hosts, groups, Optional.empty());
     }
 
-    public Inventory {
-        hosts = List.copyOf(hosts);
-        SequencedMap<String, InventoryGroup> ordered = new LinkedHashMap<>(groups);
-        groups = Collections.unmodifiableMap(ordered);
+    private Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> groups, Optional<Inventory> declared) {
+        this.hosts = List.copyOf(hosts);
+        this.groups = Collections.unmodifiableMap(new LinkedHashMap<>(groups));
+        this.declared = declared;
+        for (int position = 0; position < hosts.size(); position++) {
+            positions.put(hosts.get(position).name(), position);
+        }
+    }
+
+    public List<InventoryHost> hosts() {
+        return hosts;
+    }
+
+    /** Returns the names of the hosts in inventory order. */
+    public Set<String> hostNames() {
+        return Collections.unmodifiableSet(positions.keySet());
+    }
+
+    public Map<String, InventoryGroup> groups() {
+        return groups;
+    }
+
+    /** Returns the inventory as its files declare it, if a runbook has added defaults or facts. */
+    public Optional<Inventory> declared() {
+        return declared;
     }
 
     /** Returns the host with the given name, which may be the implicit localhost. */
@@ -37,11 +64,20 @@ public record Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> g
 
     /** Returns the named hosts in inventory order. If Ansible's implicit localhost is requested, it comes last. */
     public List<InventoryHost> findHosts(Collection<String> names) {
-        var found = hosts.stream().filter(host -> names.contains(host.name()));
-        var localhost = InventoryHost.IMPLICIT_LOCALHOST;
-        return names.contains(localhost.name()) && !listGroupAndHostNames().contains(localhost.name())
-                ? Stream.concat(found, Stream.of(localhost)).toList()
-                : found.toList();
+        var selected = new BitSet();
+        for (var name : names) {
+            var position = positions.get(name);
+            if (position != null) {
+                selected.set(position);
+            }
+        }
+        var found = new ArrayList<InventoryHost>();
+        selected.stream().forEach(position -> found.add(hosts.get(position)));
+        var localhost = InventoryHost.IMPLICIT_LOCALHOST.name();
+        if (names.contains(localhost) && !positions.containsKey(localhost) && !groups.containsKey(localhost)) {
+            found.add(InventoryHost.IMPLICIT_LOCALHOST);
+        }
+        return List.copyOf(found);
     }
 
     /** Returns the hosts of a group and its descendants, or an empty list if the group does not exist. */
@@ -74,5 +110,23 @@ public record Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> g
             return host.withVars(variables);
         });
         return new Inventory(changed.toList(), groups, Optional.of(declared.orElse(this)));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Inventory that
+                && hosts.equals(that.hosts)
+                && groups.equals(that.groups)
+                && declared.equals(that.declared);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(hosts, groups, declared);
+    }
+
+    @Override
+    public String toString() {
+        return "Inventory[hosts=" + hosts + ", groups=" + groups + "]";
     }
 }

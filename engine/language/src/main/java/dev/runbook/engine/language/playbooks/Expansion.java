@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntConsumer;
 
 /** The state of one expansion of a playbook, or of a runbook. */
 final class Expansion {
@@ -38,6 +39,7 @@ final class Expansion {
     final HostReader reader;
     final HostReads reads;
     final StepWriter writer;
+    final IntConsumer taskListener;
     final Map<String, Object> extraVariables = new HashMap<>();
 
     /** The inventory with the changes of the earlier tasks. Steps are planned with the loaded inventory. */
@@ -79,11 +81,13 @@ final class Expansion {
             RunIdentity run,
             HostReader reader,
             HostReads.FirstStage firstReads,
-            Optional<Stages.Engine> engine) {
+            Optional<Stages.Engine> engine,
+            IntConsumer taskListener) {
         this.catalog = catalog;
         this.loaded = loaded;
         this.reader = reader;
         this.run = run;
+        this.taskListener = taskListener;
         inventory = loaded.inventory();
         tags = loaded.tags();
         isEscalated = request.values().contains(Playbooks.ESCALATION);

@@ -13,6 +13,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.IntConsumer;
 
 /**
  * Turns the tasks of a playbook into steps, one stage at a time. The tasks are evaluated on a separate thread, whose
@@ -33,6 +34,8 @@ public final class Interpreter implements AutoCloseable {
 
     private volatile CompletableFuture<Progress> progress = new CompletableFuture<>();
     private volatile boolean isWaiting;
+
+    private volatile IntConsumer taskListener = _ -> {};
 
     /** Creates an interpreter for a runbook that has been loaded from the given request. */
     public Interpreter(
@@ -56,6 +59,11 @@ public final class Interpreter implements AutoCloseable {
                 });
     }
 
+    /** Sets the listener that receives the number of hosts of each evaluated task, also in a forecast. */
+    public void setTaskListener(IntConsumer listener) {
+        taskListener = listener;
+    }
+
     /** Evaluates the tasks of the first stage. */
     public Progress start() {
         thread.start();
@@ -64,7 +72,7 @@ public final class Interpreter implements AutoCloseable {
 
     /** Evaluates the tasks after the first stage without results. A replay does not need the answers of {@code reader}. */
     public Forecast forecast(HostReader reader) {
-        var expansion = new Expansion(catalog, request, loaded, run, reader, firstReads, Optional.empty());
+        var expansion = createExpansion(reader, Optional.empty());
         try {
             new Playbooks(expansion).run(request, loaded);
             return expansion.stages.finishForecast();
@@ -110,7 +118,7 @@ public final class Interpreter implements AutoCloseable {
     }
 
     private Progress interpret(HostReader reader) {
-        var expansion = new Expansion(catalog, request, loaded, run, reader, firstReads, Optional.of(this::awaitReply));
+        var expansion = createExpansion(reader, Optional.of(this::awaitReply));
         try {
             new Playbooks(expansion).run(request, loaded);
             return expansion.stages.finish();
@@ -129,5 +137,10 @@ public final class Interpreter implements AutoCloseable {
         } catch (InterruptedException e) {
             throw new CancellationException("the interpreter has been closed");
         }
+    }
+
+    private Expansion createExpansion(HostReader reader, Optional<Stages.Engine> engine) {
+        return new Expansion(
+                catalog, request, loaded, run, reader, firstReads, engine, hosts -> taskListener.accept(hosts));
     }
 }

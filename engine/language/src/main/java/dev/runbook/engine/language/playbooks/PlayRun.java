@@ -577,6 +577,7 @@ final class PlayRun {
             }
         }
         typed.ifPresent(step -> expansion.typedSteps.record(task, step, runs));
+        expansion.taskListener.accept(runs.size());
         recordFailures(task, runs, runsOnce);
         for (var run : runs) {
             run.listNotifications().forEach((topic, trigger) -> notifyHandlers(topic, trigger, run.state, task));
@@ -829,7 +830,7 @@ final class PlayRun {
             var scope = new TaskScope(expansion, play, handler, host, Map.of());
             var name = handler.find("name").flatMap(value -> tryEvaluate(scope, value));
             var role = handler.findRole().map(Role::name).orElse("");
-            if (name.filter(text -> Stream.of("", role + " : ", role.replaceFirst(".*\\.", "") + " : ")
+            if (name.filter(text -> Stream.of("", role + " : ", role.substring(role.lastIndexOf('.') + 1) + " : ")
                             .anyMatch(prefix -> topic.equals(prefix + text)))
                     .isPresent()) {
                 byName = Optional.of(handler);

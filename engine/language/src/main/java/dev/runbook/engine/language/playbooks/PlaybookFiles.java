@@ -58,6 +58,7 @@ final class PlaybookFiles {
     private final Map<String, Scalar> settings;
     private final Map<Path, YamlValue> documents = new LinkedHashMap<>();
     private final Map<Path, JinjaTemplate> templates = new HashMap<>();
+    private final Map<Scalar, JinjaTemplate> conditions = new HashMap<>();
     private final Set<Path> sources = new LinkedHashSet<>();
 
     /** The reads of the current stage. */
@@ -158,6 +159,11 @@ final class PlaybookFiles {
             throw Refusals.create(
                     "file-unreadable", "cannot read " + formatPath(path), "check the permissions of the file");
         }
+    }
+
+    /** Parses a condition once for all hosts and items. */
+    JinjaTemplate parseCondition(Scalar condition) {
+        return conditions.computeIfAbsent(condition, JinjaTemplate::parseCondition);
     }
 
     JinjaTemplate readTemplate(Path path) {

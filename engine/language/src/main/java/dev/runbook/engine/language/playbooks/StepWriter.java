@@ -51,6 +51,9 @@ final class StepWriter {
     /** The entries of the current task, by host. */
     private final Map<String, List<Entry>> entries = new LinkedHashMap<>();
 
+    /** The distinct effects of the pending steps. */
+    private final Set<Effects> pendingEffects = new LinkedHashSet<>();
+
     private int nextIndex;
 
     private HostPattern hosts = HostPattern.all();
@@ -123,6 +126,7 @@ final class StepWriter {
                     Optional.of(new StepWhenCondition.TaskCondition(tasks)),
                     call);
             parts.forEach(part -> part.assignTo(step.index()));
+            pendingEffects.addAll(effects);
             steps.add(new Written(step, parts, first.kind().isJudged(), effects));
         }
     }
@@ -143,12 +147,14 @@ final class StepWriter {
     List<Written> take(int count) {
         var taken = List.copyOf(steps.subList(0, count));
         steps.subList(0, count).clear();
+        pendingEffects.clear();
+        steps.forEach(step -> pendingEffects.addAll(step.effects()));
         return taken;
     }
 
     /** Returns whether a read must wait for the steps of earlier tasks. A step on any host can affect any other host. */
     boolean hasPendingChanges() {
-        return streamEffects().anyMatch(Effects::affectsReads);
+        return pendingEffects.stream().anyMatch(Effects::affectsReads);
     }
 
     /** Returns whether a read must wait for earlier tasks, or for the host's earlier items of the current task. */
@@ -166,13 +172,9 @@ final class StepWriter {
     }
 
     List<Path> listPendingControllerPaths() {
-        return streamEffects()
+        return pendingEffects.stream()
                 .flatMap(effects -> effects.controllerPath().stream())
                 .toList();
-    }
-
-    private Stream<Effects> streamEffects() {
-        return steps.stream().flatMap(step -> step.effects().stream());
     }
 
     /** Creates a step with the hosts and the settings of the current task. */

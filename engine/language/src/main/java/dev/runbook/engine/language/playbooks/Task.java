@@ -95,8 +95,11 @@ record Task(
     }
 
     Optional<YamlValue> findInherited(String key) {
-        var values = listInherited(key);
-        return values.isEmpty() ? Optional.empty() : Optional.of(values.getLast());
+        var value = find(own, key);
+        for (int index = parents.size() - 1; index >= 0 && value.isEmpty(); index--) {
+            value = find(parents.get(index), key);
+        }
+        return value;
     }
 
     Task createChild(Mapping child) {
@@ -150,8 +153,12 @@ record Task(
 
     /** Returns the entry that names the module. */
     MappingEntry getCall() {
-        var calls =
-                own.entries().stream().filter(entry -> !isKeyword(entry.name())).toList();
+        var calls = new ArrayList<MappingEntry>(1);
+        for (var entry : own.entries()) {
+            if (!isKeyword(entry.name())) {
+                calls.add(entry);
+            }
+        }
         if (calls.size() != 1) {
             throw Refusals.create(
                             "multiple-step-types",
@@ -170,9 +177,13 @@ record Task(
 
     /** Returns whether the task includes the given kind of content, a pattern such as {@code role}. */
     boolean includes(String kinds) {
-        return own.keys().stream()
-                .anyMatch(
-                        key -> key.contains("include_") && key.matches("(ansible\\.\\w+\\.)?include_(" + kinds + ")"));
+        for (var entry : own.entries()) {
+            var key = entry.name();
+            if (key.contains("include_") && key.matches("(ansible\\.\\w+\\.)?include_(" + kinds + ")")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the name as written, with that of its role. */
@@ -180,11 +191,17 @@ record Task(
         return findRole().map(role -> role.name() + " : ").orElse("")
                 + (find("name").orElse(null) instanceof Scalar name
                         ? name.text().strip()
-                        : own.keys().stream()
-                                .filter(key -> !isKeyword(key))
-                                .findFirst()
-                                .orElse("task")
-                                .replaceFirst(".*\\.", ""));
+                        : describeModule());
+    }
+
+    private String describeModule() {
+        for (var entry : own.entries()) {
+            var key = entry.name();
+            if (!isKeyword(key)) {
+                return key.substring(key.lastIndexOf('.') + 1);
+            }
+        }
+        return "task";
     }
 
     Progress.Boundary createBoundary(String predicate) {

@@ -7,7 +7,6 @@ import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.formats.yaml.YamlValue.Mapping;
 import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.jinja.JinjaException;
-import dev.runbook.engine.jinja.JinjaTemplate;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
@@ -18,7 +17,6 @@ import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.expression.InventoryIndex;
 import dev.runbook.engine.language.expression.ParameterBindingResult;
 import dev.runbook.engine.language.inventory.HostVariables;
-import dev.runbook.engine.language.inventory.InventoryHost;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -76,14 +74,14 @@ final class TaskScope implements PrivateValues {
         this.locals = locals;
         earlierPrivateReads = expansion.privateReads;
         variables = new HostVariables(expansion.inventory, state.host, this::find);
-        var exported = play.roles.stream()
-                .flatMap(role -> role.listWithDependencies().stream())
-                .toList();
+        var exported = new ArrayList<Role>();
+        play.roles.forEach(role -> exported.addAll(role.listWithDependencies()));
         var parents = task.roles().subList(0, Math.max(0, task.roles().size() - 1));
         var own = task.findRole().map(Role::listWithDependencies).orElse(List.of());
-        Stream.of(exported, own, parents, task.findRole().stream().toList())
-                .flatMap(List::stream)
-                .forEach(role -> defaults.add(role.defaults()));
+        for (var roles : List.of(exported, own, parents)) {
+            roles.forEach(role -> defaults.add(role.defaults()));
+        }
+        task.findRole().ifPresent(role -> defaults.add(role.defaults()));
         upper.addAll(play.keys.entries().isEmpty() ? List.of() : List.of(play.variables, state.playVariables));
         exported.forEach(role -> upper.add(role.variables()));
         parents.forEach(role -> upper.addAll(List.of(role.entryVariables(), role.variables())));
@@ -149,7 +147,7 @@ final class TaskScope implements PrivateValues {
         if (!(condition instanceof Scalar text) || text.isNull()) {
             return Optional.empty();
         }
-        var names = JinjaTemplate.parseCondition(text).listResultsTestedForChange();
+        var names = expansion.files.parseCondition(text).listResultsTestedForChange();
         var any = Trigger.NEVER;
         for (var name : names) {
             if (!(findWritten(upper, name).orElse(null) instanceof Variable variable)
@@ -245,10 +243,10 @@ final class TaskScope implements PrivateValues {
     }
 
     private Optional<Object> findFact(String name) {
-        var fact = name.replaceFirst("^ansible_", "");
-        if (fact.equals(name)) {
+        if (!name.startsWith("ansible_")) {
             return findIn(List.of(state.moduleFacts), name);
         }
+        var fact = name.substring("ansible_".length());
         // The inventory's own settings need no facts.
         return state.facts.isPresent()
                         && !state.host.vars().containsKey(name)
@@ -298,7 +296,6 @@ final class TaskScope implements PrivateValues {
 
     private Optional<Object> findSpecial(String name) {
         var role = task.findRole();
-        var parents = task.roles().reversed().stream().skip(1).toList();
         Object value = switch (name) {
             case "omit" -> OMIT;
             case "ansible_facts" ->
@@ -312,12 +309,7 @@ final class TaskScope implements PrivateValues {
                         .findDoubt(state.name())
                         .map(subject -> read(Variable.unknown(subject, false)))
                         .orElse(null);
-            case "hostvars" -> {
-                var names = expansion.inventory.hosts().stream()
-                        .map(InventoryHost::name)
-                        .toList();
-                yield new LazyMap(names, this::viewHost, this::viewHost);
-            }
+            case "hostvars" -> LazyMap.withSharedKeys(expansion.inventory.hostNames(), this::viewHost);
             case "ansible_check_mode", "ansible_diff_mode" -> false;
             case "ansible_verbosity" -> 0L;
             case "ansible_version" ->
@@ -347,7 +339,8 @@ final class TaskScope implements PrivateValues {
             case "ansible_parent_role_names", "ansible_parent_role_paths" ->
                 orUndefined(
                         name,
-                        Optional.of(parents.stream()
+                        Optional.of(task.roles().reversed().stream()
+                                        .skip(1)
                                         .map(each -> name.endsWith("names")
                                                 ? each.name()
                                                 : each.directory().toString())
@@ -546,7 +539,7 @@ final class TaskScope implements PrivateValues {
             }
             return result.equals(new ParameterBindingResult.BoundValue<>(true));
         }
-        var value = JinjaTemplate.parseCondition(scalar).evaluate(this::lookUp);
+        var value = expansion.files.parseCondition(scalar).evaluate(this::lookUp);
         if (!(value instanceof Boolean)) {
             var problem = ExpressionErrors.createNotBooleanProblem(
                     scalar.position(), "the condition does not evaluate to true or false");
@@ -609,7 +602,9 @@ final class TaskScope implements PrivateValues {
 
     /** Refuses a value that contains the whole result of a task, if that lacks some of Ansible's fields. */
     static <T> T requireNoPartialResult(T value) {
-        if (PARTIAL_RESULT.matcher(String.valueOf(value)).find()) {
+        var text = String.valueOf(value);
+        if (text.contains(LazyMap.UNAVAILABLE_KEYS)
+                && PARTIAL_RESULT.matcher(text).find()) {
             throw Refusals.unsupported("using the whole result of a task", "select the fields that you need");
         }
         return value;

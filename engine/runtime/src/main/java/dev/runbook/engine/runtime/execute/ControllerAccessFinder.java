@@ -6,7 +6,6 @@ import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.engine.language.bind.ParameterSchemaFactory;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +48,6 @@ public record ControllerAccessFinder(Path runDirectory, Predicate<Effect.ReadsCo
     }
 
     private boolean hasComponentThatRefersToController(Record record) {
-        return Arrays.stream(record.getClass().getRecordComponents())
-                .anyMatch(component -> refersToController(ParameterSchemaFactory.readComponent(record, component)));
+        return ParameterSchemaFactory.readComponents(record).values().stream().anyMatch(this::refersToController);
     }
 }

@@ -69,8 +69,7 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
         if (!Arrays.asList(types).contains(Path.class)) {
             return action;
         }
-        var values = Arrays.stream(components)
-                .map(component -> ParameterSchemaFactory.readComponent((Record) action, component))
+        var values = ParameterSchemaFactory.readComponents((Record) action).values().stream()
                 .map(value ->
                         value instanceof Path path ? findFile(action, path).orElseGet(() -> toLocalPath(path)) : value)
                 .toArray();

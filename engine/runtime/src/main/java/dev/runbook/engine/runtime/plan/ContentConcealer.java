@@ -2,6 +2,7 @@ package dev.runbook.engine.runtime.plan;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.model.FileMode;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathResolution;
@@ -33,7 +34,7 @@ final class ContentConcealer {
     private static final Pattern GENERATED_DIRECTORY = Pattern.compile(".*(/tmp\\.\\w{10}|\\d{15})");
 
     private final Set<HostFile> privateFiles = new HashSet<>();
-    private final Map<Action, List<String>> destinations = new HashMap<>();
+    private final Map<Action, Set<String>> destinations = new HashMap<>();
     private final Set<String> exemptStepTypes = new HashSet<>();
 
     private final Set<HostFile> earlierPrivateFiles;
@@ -71,7 +72,9 @@ final class ContentConcealer {
                 conceals = true;
             }
         }
-        destinations.computeIfAbsent(action, _ -> new ArrayList<>()).addAll(paths);
+        destinations
+                .computeIfAbsent(action, _ -> HashSet.newHashSet(paths.size()))
+                .addAll(paths);
         return conceals ? action.conceal() : action;
     }
 
@@ -88,7 +91,7 @@ final class ContentConcealer {
             var actions = new ArrayList<Action>();
             for (var action : plan.actions()) {
                 actions.add(
-                        destinations.getOrDefault(action, List.of()).stream().anyMatch(isHidden)
+                        destinations.getOrDefault(action, Set.of()).stream().anyMatch(isHidden)
                                 ? action.conceal()
                                 : action);
             }
@@ -126,7 +129,7 @@ final class ContentConcealer {
         boolean isUnknown = action.hasEffect(Effect.ChangesPath.class) && !before.hasReliableFiles();
         int umask = Integer.parseInt(context.identity().umask().orElse(HostQueryResult.NodeIdentity.USUAL_UMASK), 8);
         var attributes =
-                isUnknown ? PathAttributes.PRIVATE_FILE : new PathAttributes("%04o".formatted(0666 & ~umask), 0, 0);
+                isUnknown ? PathAttributes.PRIVATE_FILE : new PathAttributes(FileMode.format(0666 & ~umask), 0, 0);
         for (var effect : action.streamEffects(Effect.SetsAttributes.class).toList()) {
             attributes = effect.attributes().applyTo(attributes);
         }

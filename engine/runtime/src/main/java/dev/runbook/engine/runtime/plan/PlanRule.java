@@ -86,7 +86,7 @@ public interface PlanRule {
      *
      * @param gathered the facts before the run
      * @param predicted the facts that the steps and rules have predicted so far
-     * @param states the state of each host before the step
+     * @param states the state of each of the step's hosts before the step
      */
     record PendingStep(
             Facts gathered,

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -126,12 +127,6 @@ public record PlannedStep(
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 
-    PlannedStep withNote(String host, String note) {
-        var changed = new LinkedHashMap<>(hosts);
-        changed.computeIfPresent(host, (_, plan) -> plan.withNote(note));
-        return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
-    }
-
     /** Returns a copy of this step that each host starts as soon as that host has finished the previous step. */
     PlannedStep withoutBarrierAfter(PlannedStep previous) {
         // The controller decides whether a handler runs, so it needs the results of the earlier steps first.
@@ -157,8 +152,16 @@ public record PlannedStep(
         }
         var steps = new ArrayList<PlannedStep>();
         for (var host : acting) {
-            var partHosts = new LinkedHashMap<>(hosts);
-            partHosts.keySet().removeIf(other -> !other.equals(host) && (!steps.isEmpty() || acting.contains(other)));
+            var partHosts = new LinkedHashMap<String, HostPlan>();
+            if (steps.isEmpty()) {
+                partHosts.putAll(hosts);
+                partHosts
+                        .keySet()
+                        .removeIf(other ->
+                                !other.equals(host) && !actionsOn(other).isEmpty());
+            } else {
+                partHosts.put(host, Objects.requireNonNull(hosts.get(host)));
+            }
             steps.add(new PlannedStep(
                     index + steps.size(),
                     name + " (" + (steps.size() + 1) + " of " + acting.size() + ": " + host + ")",

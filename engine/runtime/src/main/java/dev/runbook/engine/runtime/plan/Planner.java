@@ -52,6 +52,15 @@ public final class Planner {
         }
     }
 
+    /** Receives the progress of a planner after each step. */
+    @FunctionalInterface
+    public interface ProgressListener {
+        ProgressListener NONE = (_, _, _) -> {};
+
+        /** Reports the number of planned steps, the number of all steps, and the number of hosts of the last step. */
+        void onStepPlanned(int planned, int total, int hosts);
+    }
+
     private final RunbookLoadResult.LoadedRunbook loaded;
     private final Facts facts;
     private final List<PlanRule> rules;
@@ -132,7 +141,7 @@ public final class Planner {
             ControllerFileAccess files,
             List<Problem> skippedHostWarnings) {
         return new Planner(catalog, loaded, facts, run, files, StageContext.ofOnlyStage())
-                .planStage(skippedHostWarnings);
+                .planStage(skippedHostWarnings, ProgressListener.NONE);
     }
 
     /** Hides in a step the content of the files that are private in the result of {@link #planStage}. */
@@ -153,7 +162,7 @@ public final class Planner {
     }
 
     /** Plans the steps. The plan does not repeat the steps of earlier stages, but continues their indexes. */
-    public PlanningResult planStage(List<Problem> skippedHostWarnings) {
+    public PlanningResult planStage(List<Problem> skippedHostWarnings, ProgressListener progress) {
         skippedHostWarnings.forEach(this::reportProblem);
         // A playbook reports the hosts that it skips, but an earlier warning may also have the reason.
         var skipped = UnreachableHostPolicy.findHostsDeclaredUnreachable(List.copyOf(problems));
@@ -171,7 +180,9 @@ public final class Planner {
         boolean previousWasFree = false;
         boolean previousWasFileStep = false;
         var batchOrder = orderBatches(rules, facts);
-        for (var scheduled : ScheduledStep.schedule(loaded, facts, batchOrder)) {
+        var schedule = ScheduledStep.schedule(loaded, facts, batchOrder);
+        for (int index = 0; index < schedule.size(); index++) {
+            var scheduled = schedule.get(index);
             var step = scheduled.step();
             position = scheduled.position();
             if (checkedPositions.add(position)) {
@@ -180,7 +191,7 @@ public final class Planner {
             currentOutputs.clear();
             currentFailures.clear();
             refused = false;
-            var nodes = Map.copyOf(states);
+            var nodes = collectStates(scheduled);
             var scopes = new LinkedHashMap<String, ExpressionScope>();
             var planned = planStep(scheduled, steps.size(), scopes);
             var pending = new PlanRule.PendingStep(facts, predicted, nodes, planned.actionsByHost());
@@ -208,6 +219,7 @@ public final class Planner {
                 }
                 triggers.recordChanges(step, part, scopes, nodes, currentFailures.keySet());
             }
+            progress.onStepPlanned(index + 1, schedule.size(), scheduled.hosts().size());
             // The state after a step that cannot be planned is unknown, so later steps would report spurious errors.
             if (refused && !stage.isForecast(position) && !step.call().type().hasRole(StepExecutionRole.READ_ONLY)) {
                 break;
@@ -238,6 +250,15 @@ public final class Planner {
             plan = rule.completePlan(plan);
         }
         return new PlanningResult.SuccessfulPlan(plan);
+    }
+
+    /** Returns the current state of the hosts on which a step runs. */
+    private Map<String, PredictedHostState> collectStates(ScheduledStep scheduled) {
+        var selected = new HashMap<String, PredictedHostState>();
+        for (var host : scheduled.hosts()) {
+            selected.computeIfAbsent(scheduled.findTargetHost(host).name(), states::get);
+        }
+        return selected;
     }
 
     private void recordPlacements(Step step, PlannedStep planned, Map<String, ExpressionScope> scopes) {
@@ -271,8 +292,9 @@ public final class Planner {
     }
 
     private void applyRules(Step step, PlannedStep planned, Map<String, PredictedHostState> nodes) {
+        var actions = planned.actionsByHost();
         for (var rule : rules) {
-            var pending = new PlanRule.PendingStep(facts, predicted, nodes, planned.actionsByHost());
+            var pending = new PlanRule.PendingStep(facts, predicted, nodes, actions);
             if (!refused) {
                 var found = rule.checkStep(step, pending);
                 found.forEach(this::reportProblem);
@@ -626,10 +648,11 @@ public final class Planner {
         return switch (call.bindParameters(scope)) {
             case ParameterBindingResult.BindFailure<P>(var problems) -> new StepPlan.PlanningFailure(problems);
             case ParameterBindingResult.BoundValue<P>(P parameters) -> {
-                var plan = rules.stream()
-                        .flatMap(rule -> rule.findRefusal(parameters, context).stream())
-                        .findFirst()
-                        .orElseGet(() -> call.type().plan(parameters, context));
+                Optional<StepPlan> refusal = Optional.empty();
+                for (var rule : rules) {
+                    refusal = refusal.or(() -> rule.findRefusal(parameters, context));
+                }
+                var plan = refusal.orElseGet(() -> call.type().plan(parameters, context));
                 for (var rule : rules) {
                     if (plan instanceof StepPlan.PlannedActions planned) {
                         plan = rule.adjustActions(call.type(), parameters, planned, context);

@@ -3,7 +3,7 @@ package dev.runbook.engine.runtime.plan;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.PathPrediction;
-import dev.runbook.api.facts.InspectedPath;
+import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.HostQueryResult.NodeIdentity;
 import dev.runbook.api.model.HostQueryResult.ReadOnlyPathReason;
 import dev.runbook.api.model.PathAttributes;
@@ -19,10 +19,9 @@ import java.util.Optional;
  * Detects during planning that a user other than root lacks the privileges for a step. The privileges that a command
  * needs are unknown.
  *
- * @param inspected the inspected paths of the user's host
  * @param state the predicted state of the host before the step
  */
-record PrivilegeCheck(NodeIdentity user, List<InspectedPath> inspected, PredictedHostState state) {
+record PrivilegeCheck(NodeIdentity user, Facts facts, String host, PredictedHostState state) {
     private static final int STICKY_BIT = 01000;
     private static final int SETGID_BIT = 02000;
 
@@ -32,12 +31,7 @@ record PrivilegeCheck(NodeIdentity user, List<InspectedPath> inspected, Predicte
         if (user.uid() == 0) {
             return Optional.empty();
         }
-        var check = new PrivilegeCheck(
-                user,
-                context.facts().paths().stream()
-                        .filter(path -> path.host().equals(context.host()))
-                        .toList(),
-                context.predictedHostState());
+        var check = new PrivilegeCheck(user, context.facts(), context.host(), context.predictedHostState());
         return actions.stream()
                 .filter(action -> action.direction().appliesToNormalRun())
                 .flatMap(action -> check.findObstacle(action).stream()
@@ -67,7 +61,7 @@ record PrivilegeCheck(NodeIdentity user, List<InspectedPath> inspected, Predicte
     private Optional<String> findObstacle(PathPrediction.Change change, RequestedFileAttributes requested) {
         var target = change.path();
         var parent = target.substring(0, Math.max(1, target.lastIndexOf('/')));
-        for (var directory : inspected) {
+        for (var directory : facts.listReadOnlyPaths(host)) {
             if (target.startsWith(directory.path() + "/")
                     && isDenied(directory.path(), ReadOnlyPathReason.NOT_SEARCHABLE)) {
                 return Optional.of("the user has no permission to enter " + directory.path());
@@ -118,7 +112,7 @@ record PrivilegeCheck(NodeIdentity user, List<InspectedPath> inspected, Predicte
 
     /** Returns whether access was denied before the run, and an earlier step is not expected to have changed that. */
     private boolean isDenied(String path, ReadOnlyPathReason reason) {
-        return inspected.stream()
+        return facts.listReadOnlyPaths(host).stream()
                         .anyMatch(found -> found.path().equals(path)
                                 && found.readOnlyReason().equals(Optional.of(reason)))
                 && findOriginalAttributes(path)
@@ -137,12 +131,10 @@ record PrivilegeCheck(NodeIdentity user, List<InspectedPath> inspected, Predicte
         if (state.files().guessedAttributes().contains(path)) {
             return Optional.empty();
         }
-        return inspected.stream()
-                .filter(found -> found.path().equals(path))
-                .flatMap(found -> found.state().findAttributes().stream())
+        return facts.findPathState(host, path)
+                .flatMap(PathState::findAttributes)
                 .filter(original -> state.findPathState(path)
                         .flatMap(PathState::findAttributes)
-                        .equals(Optional.of(original)))
-                .findFirst();
+                        .equals(Optional.of(original)));
     }
 }

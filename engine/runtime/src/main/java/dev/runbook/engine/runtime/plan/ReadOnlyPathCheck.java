@@ -6,8 +6,8 @@ import dev.runbook.api.facts.PathFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepContext;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Detects during planning that a run would modify a read-only path. Otherwise, the run would fail only after it had
@@ -22,20 +22,25 @@ final class ReadOnlyPathCheck {
     static List<Problem> findProblems(List<Action> actions, StepContext context) {
         var state = context.predictedHostState();
 
-        var fixed = Stream.concat(
-                        context.facts().pluginFacts().stream()
-                                .flatMap(facts -> facts.listKnownPaths(context.host()).stream()),
-                        context.facts().paths().stream()
-                                .filter(found -> found.host().equals(context.host()))
-                                .map(found -> new PathFacts(found.path(), found.path(), found.readOnlyReason())))
+        var candidates = new ArrayList<PathFacts>();
+        for (var facts : context.facts().pluginFacts()) {
+            candidates.addAll(facts.listKnownPaths(context.host()));
+        }
+        for (var found : context.facts().listReadOnlyPaths(context.host())) {
+            candidates.add(new PathFacts(found.path(), found.path(), found.readOnlyReason()));
+        }
+        if (candidates.isEmpty()) {
+            return List.of();
+        }
+        var fixed = candidates.stream()
                 .filter(found -> found.readOnlyReason()
                         .filter(HostQueryResult.ReadOnlyPathReason::appliesToRoot)
                         .isPresent())
                 // An earlier command may have made the path of a file step writable, so only the host can decide.
                 .filter(found -> !state.hasUntrackedChanges()
-                        || context.facts().paths().stream()
-                                .noneMatch(path -> path.host().equals(context.host())
-                                        && path.path().equals(found.resolvedPath())))
+                        || context.facts()
+                                .findPathState(context.host(), found.resolvedPath())
+                                .isEmpty())
                 .filter(found -> actions.stream()
                         .flatMap(action -> PathPrediction.listChanges(action, state).stream())
                         .anyMatch(change -> isPreventedBy(change, found)))

@@ -29,13 +29,17 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepExecutionRole;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -65,7 +69,7 @@ public final class RollbackRestartScheduler {
             StepExecutionRole.ENDS_OUTAGE);
 
     private final List<PlannedStep> planned;
-    private final List<PlannedStep> scheduled;
+
     private final Facts facts;
     private final RunIdentity run;
     private final Consumer<Problem> warnings;
@@ -76,8 +80,15 @@ public final class RollbackRestartScheduler {
     /** The actions that follow the undo of earlier stages, by host, in the order in which they were scheduled. */
     private final Map<String, List<DeferredRestartAction>> duties = new HashMap<>();
 
-    /** The predicted state of each host before each step of the stage, and after the last step. */
-    private final Map<String, List<PredictedHostState>> states = new HashMap<>();
+    /** The predicted states of each host, by the index of the first step before which each state applies. */
+    private final Map<String, NavigableMap<Integer, PredictedHostState>> states = new HashMap<>();
+
+    /** The changed plans, by step index and host. */
+    private final Map<Integer, Map<String, HostPlan>> edits = new HashMap<>();
+
+    private final Map<String, NavigableMap<Integer, PlannedStep>> stepsByHost = new HashMap<>();
+    private final BitSet checkpoints = new BitSet();
+    private final BitSet rollbackStops = new BitSet();
 
     /** Creates a scheduler for the first or only stage of a run. */
     public RollbackRestartScheduler(
@@ -102,10 +113,16 @@ public final class RollbackRestartScheduler {
         this.firstStep = firstStep;
         this.earlierAdditions = earlierAdditions;
         this.planned = planned;
-        this.scheduled = new ArrayList<>(planned);
         this.facts = facts;
         this.run = run;
         this.warnings = warnings;
+        for (var step : planned) {
+            checkpoints.set(step.index(), step.isCheckpoint());
+            rollbackStops.set(step.index(), step.canStopRollback());
+            for (var host : step.hosts().keySet()) {
+                stepsByHost.computeIfAbsent(host, _ -> new TreeMap<>()).put(step.index(), step);
+            }
+        }
     }
 
     /** Returns whether the actions of a restart step change nothing but the state of a service. */
@@ -139,6 +156,8 @@ public final class RollbackRestartScheduler {
         undoable.forEach(step -> step.hosts().keySet().forEach(host -> scheduleUnitFileReload(step, host)));
         duties.forEach((host, actions) -> actions.forEach(
                 duty -> editActions(planned.get(duty.restartStep()), host, own -> prepend(List.of(duty), own))));
+        var scheduled = new ArrayList<>(planned);
+        edits.forEach((index, plans) -> scheduled.set(index, planned.get(index).mapHosts(plans::getOrDefault)));
         return scheduled.subList(firstStep, scheduled.size());
     }
 
@@ -191,7 +210,7 @@ public final class RollbackRestartScheduler {
             return;
         }
         var reload = new ReloadUnits(ActionExecutionPhase.BACKWARD);
-        for (var earlier : listUndoneSteps(step)) {
+        for (var earlier : listUndoneSteps(step, host)) {
             if (streamChangedPaths(earlier, host).noneMatch(path -> path.contains("/systemd/"))) {
                 continue;
             }
@@ -206,7 +225,14 @@ public final class RollbackRestartScheduler {
         }
     }
 
+    private static boolean changesOnlyPaths(PlannedStep step, String host) {
+        return step.actionsOn(host).stream().allMatch(Action::changesOnlyPaths);
+    }
+
     private void schedule(PlannedStep step, String host) {
+        if (changesOnlyPaths(step, host)) {
+            return;
+        }
         var unitChange = findUnitChange(step, host);
         var undo = findUndoCommand(step, host);
         if (unitChange.isPresent()) {
@@ -256,12 +282,12 @@ public final class RollbackRestartScheduler {
                         .anyMatch(RollbackRestartScheduler::isMount);
         boolean startsEarly = unmounts
                 || (!isManaged
-                        && planned.subList(changes.getLast().index(), step.index()).stream()
+                        && listSteps(host, changes.getLast().index(), step.index()).stream()
                                 .anyMatch(earlier ->
                                         findUndoCommand(earlier, host).isPresent()));
         boolean startsWithNewFiles =
                 unmounts && (!isMount(action.unit()) || changesUnitFiles(changes.getFirst(), step, host));
-        boolean hasCommands = planned.subList(changes.getFirst().index(), step.index()).stream()
+        boolean hasCommands = listSteps(host, changes.getFirst().index(), step.index()).stream()
                 .anyMatch(earlier -> findUndoCommand(earlier, host).isPresent());
         var kind = switch (action.state()) {
             case STARTED -> Kind.NONE;
@@ -307,7 +333,7 @@ public final class RollbackRestartScheduler {
             if (index == 0) {
                 positions.add(change);
             }
-            if (planned.subList(change.index(), next.index()).stream().anyMatch(PlannedStep::canStopRollback)) {
+            if (!rollbackStops.get(change.index(), next.index()).isEmpty()) {
                 positions.add(next);
             }
         }
@@ -349,17 +375,14 @@ public final class RollbackRestartScheduler {
         var position = changes.isEmpty() ? step : changes.getFirst();
         if (!changes.isEmpty()) {
             listRestartPositions(step, changes).forEach(each -> deferRestart(step, each, host));
-            scheduled.set(
-                    step.index(),
-                    scheduled
-                            .get(step.index())
-                            .withNote(
-                                    host,
-                                    "a rollback runs the undo command after it has undone step "
-                                            + (position.index() + 1)));
+            editPlan(
+                    step,
+                    host,
+                    plan -> plan.withNote(
+                            "a rollback runs the undo command after it has undone step " + (position.index() + 1)));
         }
         // A unit that the rollback stops keeps no configuration.
-        if (listUndoneSteps(position).stream().noneMatch(startsItsUnit.or(installsItsUnit))) {
+        if (listUndoneSteps(position, host).stream().noneMatch(startsItsUnit.or(installsItsUnit))) {
             warnAboutFilesRestoredLater(host, undo, position, "the command needs something that the run added");
         }
     }
@@ -373,14 +396,14 @@ public final class RollbackRestartScheduler {
     }
 
     private boolean isKnownToRun(PlannedStep step, String host, String unit) {
-        boolean wasActive = facts.units().stream()
-                .anyMatch(found -> found.host().equals(host) && found.id().equals(unit) && found.isActive());
+        boolean wasActive =
+                facts.listUnits(host).stream().anyMatch(found -> found.id().equals(unit) && found.isActive());
         return getStateBefore(step.index(), host).units().getOrDefault(unit, wasActive);
     }
 
     /** Warns if a rollback restores a file after the position at which it runs an undo command that reloads. */
     private void warnAboutFilesRestoredLater(String host, UndoCommand undo, PlannedStep position, String reason) {
-        listUndoneSteps(position).stream()
+        listUndoneSteps(position, host).stream()
                 .flatMap(earlier -> streamChangedFiles(earlier, host))
                 .findFirst()
                 .ifPresent(path -> warnings.accept(Problem.onHost(
@@ -416,8 +439,16 @@ public final class RollbackRestartScheduler {
     }
 
     private void editActions(PlannedStep step, String host, UnaryOperator<List<Action>> edit) {
-        var current = scheduled.get(step.index());
-        scheduled.set(step.index(), current.withActions(host, edit.apply(current.actionsOn(host))));
+        editPlan(
+                step,
+                host,
+                plan -> new HostPlan(edit.apply(plan.actions()), plan.notes(), plan.diffs(), plan.triggers()));
+    }
+
+    private void editPlan(PlannedStep step, String host, UnaryOperator<HostPlan> edit) {
+        var plans = edits.computeIfAbsent(
+                step.index(), index -> new HashMap<>(planned.get(index).hosts()));
+        plans.computeIfPresent(host, (_, plan) -> edit.apply(plan));
     }
 
     private static List<Action> prepend(List<Action> first, List<Action> rest) {
@@ -449,10 +480,12 @@ public final class RollbackRestartScheduler {
     }
 
     private static Optional<SetUnitState> findUnitChange(PlannedStep step, String host) {
-        return step.actionsOn(host).stream()
-                .filter(SetUnitState.class::isInstance)
-                .map(SetUnitState.class::cast)
-                .findFirst();
+        for (var action : step.actionsOn(host)) {
+            if (action instanceof SetUnitState change) {
+                return Optional.of(change);
+            }
+        }
+        return Optional.empty();
     }
 
     private static boolean stopsUnit(PlannedStep step, String host) {
@@ -519,11 +552,16 @@ public final class RollbackRestartScheduler {
                 action.streamEffects(Effect.RestartsService.class).map(Effect.RestartsService::unit));
     }
 
-    /** Returns the steps that a rollback undoes after the given step, in that order. */
-    private List<PlannedStep> listUndoneSteps(PlannedStep step) {
-        return planned.subList(0, step.index()).reversed().stream()
-                .takeWhile(earlier -> !earlier.isCheckpoint())
-                .toList();
+    /** Returns the steps that a rollback undoes on a host after the given step, in that order. */
+    private List<PlannedStep> listUndoneSteps(PlannedStep step, String host) {
+        return listSteps(host, checkpoints.previousSetBit(step.index() - 1) + 1, step.index())
+                .reversed();
+    }
+
+    /** Returns the steps of a host whose index is at least {@code from} and less than {@code to}. */
+    private List<PlannedStep> listSteps(String host, int from, int to) {
+        return List.copyOf(
+                Objects.requireNonNull(stepsByHost.get(host)).subMap(from, to).values());
     }
 
     /**
@@ -534,9 +572,10 @@ public final class RollbackRestartScheduler {
      */
     private List<PlannedStep> listChanges(PlannedStep restart, String host, Predicate<PlannedStep> isLimit) {
         boolean countsCommands = hasOnlyRestartChanges(restart.actionsOn(host));
-        return listUndoneSteps(restart).stream()
+        return listUndoneSteps(restart, host).stream()
                 .takeWhile(isLimit.negate())
-                .filter(step -> !isRestart(step, host) && !affectsManagedService(step, host))
+                .filter(step ->
+                        changesOnlyPaths(step, host) || (!isRestart(step, host) && !affectsManagedService(step, host)))
                 .filter(step -> changesFiles(step, host)
                         || hasUntrackedPluginChange(step, host)
                         || notifies(step, restart, host)
@@ -585,23 +624,25 @@ public final class RollbackRestartScheduler {
     }
 
     private PredictedHostState getStateBefore(int step, String host) {
-        return states.computeIfAbsent(host, this::predictStates).get(step - firstStep);
+        return states.computeIfAbsent(host, this::predictStates)
+                .floorEntry(step)
+                .getValue();
     }
 
-    private List<PredictedHostState> predictStates(String host) {
+    private NavigableMap<Integer, PredictedHostState> predictStates(String host) {
         var state = facts.createInitialState(host);
-        var predicted = new ArrayList<>(List.of(state));
-        for (var step : planned.subList(firstStep, planned.size())) {
+        var predicted = new TreeMap<>(Map.of(firstStep, state));
+        for (var step : listSteps(host, firstStep, planned.size())) {
             for (var action : step.actionsOn(host)) {
                 state = action.predictState(state);
             }
-            predicted.add(state);
+            predicted.put(step.index() + 1, state);
         }
         return predicted;
     }
 
     private boolean changesUnitFiles(PlannedStep change, PlannedStep restart, String host) {
-        return planned.subList(change.index(), restart.index()).stream()
+        return listSteps(host, change.index(), restart.index()).stream()
                 .flatMap(step -> streamChangedPaths(step, host))
                 .anyMatch(path -> path.contains("/systemd/"));
     }

@@ -7,7 +7,6 @@ import dev.runbook.engine.language.Step;
 import dev.runbook.engine.language.StepBlock;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -82,7 +81,8 @@ record ScheduledStep(
                     var roles = position == from
                             ? Set.of(StepExecutionRole.SERIAL, StepExecutionRole.BEGINS_BATCH)
                             : Set.of(StepExecutionRole.SERIAL);
-                    for (var each : scheduleStep(loaded, position, steps.get(position), batch, suffix, roles)) {
+                    for (var each :
+                            scheduleStep(loaded, position, steps.get(position), Set.copyOf(batch), suffix, roles)) {
                         scheduled.add(each.inBatch(from, batch));
                     }
                 }
@@ -107,7 +107,7 @@ record ScheduledStep(
             RunbookLoadResult.LoadedRunbook loaded,
             int position,
             Step step,
-            Collection<String> allowedHosts,
+            Set<String> allowedHosts,
             String batchSuffix,
             Set<StepExecutionRole> batchRoles) {
         var hosts = loaded.selectHostsOf(step).stream()

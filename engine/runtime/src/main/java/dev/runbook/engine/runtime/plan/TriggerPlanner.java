@@ -66,6 +66,9 @@ final class TriggerPlanner {
     }
 
     Decision decide(HostTask task) {
+        if (task.triggers().isEmpty() && task.uncertainty().isEmpty()) {
+            return new Decision.Runs("");
+        }
         var certain = new LinkedHashSet<String>();
         var triggers = new ArrayList<HandlerTrigger>();
         for (var cause : task.triggers()) {

@@ -8,6 +8,7 @@ import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.facts.PathFacts;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.FileMode;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.Sha256;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -101,10 +103,8 @@ public final class SimulatedFileSystem {
 
     /** Returns the sorted names of the entries in a directory. */
     List<String> listNames(String path) {
-        return entries.keySet().stream()
-                .filter(other -> other.length() > path.length() + 1
-                        && other.startsWith(path + "/")
-                        && other.indexOf('/', path.length() + 1) < 0)
+        return viewEntriesBelow(path).keySet().stream()
+                .filter(other -> other.length() > path.length() + 1 && other.indexOf('/', path.length() + 1) < 0)
                 .map(other -> other.substring(path.length() + 1))
                 .toList();
     }
@@ -178,7 +178,7 @@ public final class SimulatedFileSystem {
                 path,
                 content,
                 new PathAttributes(
-                        "%04o".formatted(mode),
+                        FileMode.format(mode),
                         user,
                         parent.map(PathAttributes::gid).orElse(user)));
     }
@@ -231,7 +231,7 @@ public final class SimulatedFileSystem {
         if (before != null && !before.isDirectory()) {
             return createPreconditionFailedResult(path + " is not a directory");
         }
-        boolean hasChildren = entries.keySet().stream().anyMatch(other -> other.startsWith(path + "/"));
+        boolean hasChildren = !viewEntriesBelow(path).isEmpty();
         if (!exists(path) || hasChildren) {
             return createUnchangedResult();
         }
@@ -260,12 +260,10 @@ public final class SimulatedFileSystem {
             links.put(to, links.remove(from));
             return;
         }
-        Map.copyOf(entries).forEach((path, entry) -> {
-            if (path.equals(from) || path.startsWith(from + "/")) {
-                entries.remove(path);
-                entries.put(to + path.substring(from.length()), entry);
-            }
-        });
+        var moved = new HashMap<>(viewEntriesBelow(from));
+        findEntryAt(from).ifPresent(entry -> moved.put(from, entry));
+        moved.keySet().forEach(entries::remove);
+        moved.forEach((path, entry) -> entries.put(to + path.substring(from.length()), entry));
     }
 
     public Optional<String> findLinkTarget(String path) {
@@ -289,9 +287,12 @@ public final class SimulatedFileSystem {
 
     /** Deletes the given paths recursively. */
     public ActionResult removeAll(List<String> trees) {
-        boolean any = entries.keySet()
-                .removeIf(path -> trees.stream().anyMatch(tree -> path.equals(tree) || path.startsWith(tree + "/")));
-        return any ? createSuccessResult() : createUnchangedResult();
+        int before = entries.size();
+        for (var tree : trees) {
+            entries.remove(tree);
+            viewEntriesBelow(tree).clear();
+        }
+        return entries.size() < before ? createSuccessResult() : createUnchangedResult();
     }
 
     ActionResult setAttributes(String path, PathAttributes attributes) {
@@ -350,5 +351,9 @@ public final class SimulatedFileSystem {
             }
         }
         return path;
+    }
+
+    private SortedMap<String, FileEntry> viewEntriesBelow(String directory) {
+        return entries.subMap(directory + "/", directory + (char) ('/' + 1));
     }
 }

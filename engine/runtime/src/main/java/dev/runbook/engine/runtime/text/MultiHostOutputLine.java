@@ -3,10 +3,8 @@ package dev.runbook.engine.runtime.text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * A line of output that is the same on several hosts. Host names, IP addresses and hex IDs may differ, and are then
@@ -15,10 +13,14 @@ import java.util.stream.IntStream;
 public final class MultiHostOutputLine {
     private static final Pattern WORD = Pattern.compile("\\[[0-9a-f:]+]|[\\w.-]+|.", Pattern.DOTALL);
     private static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}|\\[[0-9a-f]*:[0-9a-f:]+]");
-    private static final Pattern HEX_ID = Pattern.compile("[0-9a-f]{14,16}");
+    private static final int MIN_ID_LENGTH = 14;
+    private static final Pattern HEX_ID = Pattern.compile("[0-9a-f]{" + MIN_ID_LENGTH + ",16}");
 
     private final List<String> hosts = new ArrayList<>();
-    private List<TextToken> words;
+    private final List<TextToken> words = new ArrayList<>();
+
+    /** The position of the word that prevented the last merge. The same word usually differs on the next host too. */
+    private int lastMismatch;
 
     /**
      * A word in an output line that several hosts have in common.
@@ -29,11 +31,24 @@ public final class MultiHostOutputLine {
      */
     private record TextToken(String literal, String general) {
         static TextToken of(String text, String host, boolean hideIds) {
-            if (ADDRESS.matcher(text).matches() && !text.equals(host)) {
+            if (text.length() > 3
+                    && (text.charAt(0) == '[' || Character.isDigit(text.charAt(0)))
+                    && ADDRESS.matcher(text).matches()
+                    && !text.equals(host)) {
                 return new TextToken(text, "<address>");
             }
             return new TextToken(
-                    text, hideIds && HEX_ID.matcher(text).matches() ? "<id>" : text.replace(host, "<host>"));
+                    text,
+                    hideIds
+                                    && text.length() >= MIN_ID_LENGTH
+                                    && HEX_ID.matcher(text).matches()
+                            ? "<id>"
+                            : text.replace(host, "<host>"));
+        }
+
+        boolean canMergeWith(TextToken other) {
+            return (!literal.isEmpty() && literal.equals(other.literal))
+                    || (!general.isEmpty() && general.equals(other.general));
         }
 
         TextToken intersect(TextToken other) {
@@ -48,11 +63,10 @@ public final class MultiHostOutputLine {
 
     private MultiHostOutputLine(String host, String line, boolean hideIds) {
         hosts.add(host);
-        words = WORD.matcher(line)
-                .results()
-                .map(MatchResult::group)
-                .map(word -> TextToken.of(word, host, hideIds))
-                .toList();
+        var matcher = WORD.matcher(line);
+        while (matcher.find()) {
+            words.add(TextToken.of(matcher.group(), host, hideIds));
+        }
     }
 
     /** Merges the output lines that several hosts share, preserving the order of each host's lines. */
@@ -94,14 +108,16 @@ public final class MultiHostOutputLine {
         if (words.size() != other.words.size()) {
             return false;
         }
-        var common = IntStream.range(0, words.size())
-                .mapToObj(index -> words.get(index).intersect(other.words.get(index)))
-                .takeWhile(word -> !word.text().isEmpty())
-                .toList();
-        if (common.size() < words.size()) {
-            return false;
+        for (int offset = 0; offset < words.size(); offset++) {
+            int index = (lastMismatch + offset) % words.size();
+            if (!words.get(index).canMergeWith(other.words.get(index))) {
+                lastMismatch = index;
+                return false;
+            }
         }
-        words = common;
+        for (int index = 0; index < words.size(); index++) {
+            words.set(index, words.get(index).intersect(other.words.get(index)));
+        }
         hosts.addAll(other.hosts);
         return true;
     }

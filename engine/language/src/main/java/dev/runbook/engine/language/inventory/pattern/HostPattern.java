@@ -61,7 +61,10 @@ public record HostPattern(String text, List<HostPatternTerm> terms) {
 
     /** Returns the matching hosts in inventory order, restricted by {@code --limit}. */
     public List<InventoryHost> selectHostsWithinLimit(Inventory inventory, Optional<HostPattern> limit) {
-        var allowed = limit.orElse(all()).select(inventory).hosts().stream()
+        if (limit.isEmpty()) {
+            return select(inventory).hosts();
+        }
+        var allowed = limit.get().select(inventory).hosts().stream()
                 .map(InventoryHost::name)
                 .collect(Collectors.toSet());
         return select(inventory).hosts().stream()

@@ -80,6 +80,15 @@ public record HostPatternTerm(SetOperator operator, TermMatcher matcher, TermLoc
 
     private static Set<String> findMatchingHosts(TermMatcher matcher, Inventory inventory) {
         Set<String> hosts = new LinkedHashSet<>();
+        if (matcher instanceof TermMatcher.NameMatcher(var name)) {
+            var group = inventory.groups().get(name);
+            if (group != null) {
+                hosts.addAll(group.subscriptOrder());
+            }
+            // As in Ansible, the implicit localhost is selected only by name, never by a wildcard or group.
+            inventory.findHost(name).ifPresent(host -> hosts.add(host.name()));
+            return hosts;
+        }
         for (var group : inventory.groups().values()) {
             if (matches(matcher, group.name())) {
                 hosts.addAll(group.subscriptOrder());
@@ -89,10 +98,6 @@ public record HostPatternTerm(SetOperator operator, TermMatcher matcher, TermLoc
             if (matches(matcher, host.name())) {
                 hosts.add(host.name());
             }
-        }
-        // As in Ansible, the implicit localhost is selected only by name, never by a wildcard or group.
-        if (matcher instanceof TermMatcher.NameMatcher(var name)) {
-            inventory.findHost(name).ifPresent(host -> hosts.add(host.name()));
         }
         return hosts;
     }
@@ -111,8 +116,7 @@ public record HostPatternTerm(SetOperator operator, TermMatcher matcher, TermLoc
     private Optional<Problem> findUnknownHostProblem(TermMatcher matcher, Inventory inventory) {
         return switch (matcher) {
             case TermMatcher.NameMatcher(var name) ->
-                inventory.listGroupAndHostNames().contains(name)
-                                || inventory.findHost(name).isPresent()
+                inventory.groups().containsKey(name) || inventory.findHost(name).isPresent()
                         ? Optional.empty()
                         : Optional.of(location.createProblem(
                                 "unknown-host",
@@ -138,12 +142,8 @@ public record HostPatternTerm(SetOperator operator, TermMatcher matcher, TermLoc
     }
 
     private static boolean matches(TermMatcher matcher, String name) {
-        return switch (matcher) {
-            case TermMatcher.NameMatcher(var expected) -> expected.equals(name);
-            case TermMatcher.RegexMatcher(var pattern, var _) ->
-                pattern.matcher(EvaluationGuard.addCheckpoints(name)).matches();
-            case TermMatcher.SubscriptMatcher nth -> false;
-        };
+        return matcher instanceof TermMatcher.RegexMatcher(var pattern, var _)
+                && pattern.matcher(EvaluationGuard.addCheckpoints(name)).matches();
     }
 
     /** Suggests a fix for an unknown group or host name, since common inventories name the same groups differently. */

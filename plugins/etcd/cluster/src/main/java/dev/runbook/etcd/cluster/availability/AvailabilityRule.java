@@ -1,5 +1,6 @@
 package dev.runbook.etcd.cluster.availability;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
@@ -9,11 +10,13 @@ import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
 import dev.runbook.engine.language.Step;
 import dev.runbook.engine.runtime.plan.PlanRule;
+import dev.runbook.etcd.cluster.etcdctl.MembershipAction;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,7 +29,8 @@ public final class AvailabilityRule implements PlanRule {
     @Override
     public StepPlan adjustActions(
             StepType<?> type, Record parameters, StepPlan.PlannedActions planned, StepContext context) {
-        if (context.facts().find(ClusterFacts.class).isEmpty()) {
+        if (context.facts().find(ClusterFacts.class).isEmpty()
+                || planned.actions().stream().noneMatch(WaitForProbeAction.class::isInstance)) {
             return planned;
         }
         var readTime = Duration.ofSeconds(ControlPlaneContext.of(context).largestDatabaseBytes()
@@ -65,7 +69,9 @@ public final class AvailabilityRule implements PlanRule {
     @Override
     public Facts predictFacts(PendingStep step) {
         return createCheck(step)
-                .map(check -> step.predicted().with(check.predictAvailabilityAfterStep()))
+                .map(ControlPlaneAvailabilityCheck::predictAvailabilityAfterStep)
+                .filter(after -> !step.predicted().pluginFacts().contains(after))
+                .map(step.predicted()::with)
                 .orElse(step.predicted());
     }
 
@@ -93,7 +99,15 @@ public final class AvailabilityRule implements PlanRule {
             var before = step.predicted()
                     .find(ControlPlaneAvailability.class)
                     .orElseGet(() -> ControlPlaneAvailability.fromClusterFacts(ClusterFacts.from(step.gathered())));
-            return new ControlPlaneAvailabilityCheck(before.withFacts(cluster), step.states(), step.actionsByHost());
+            // Most hosts of a large run have nothing to do with the control plane.
+            var relevant = new LinkedHashMap<String, List<Action>>();
+            step.actionsByHost().forEach((host, actions) -> {
+                if (ControlPlaneService.isAnyConfiguredOn(cluster.of(host))
+                        || actions.stream().anyMatch(MembershipAction.class::isInstance)) {
+                    relevant.put(host, actions);
+                }
+            });
+            return new ControlPlaneAvailabilityCheck(before.withFacts(cluster), step.states(), relevant);
         });
     }
 }

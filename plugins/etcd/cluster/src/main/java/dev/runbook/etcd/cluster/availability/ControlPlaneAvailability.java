@@ -139,7 +139,7 @@ public final class ControlPlaneAvailability implements PluginFacts {
 
     /** Returns a copy that uses the given cluster facts, which include the hosts that earlier steps add. */
     public ControlPlaneAvailability withFacts(ClusterFacts predicted) {
-        return new ControlPlaneAvailability(predicted, states, votingHosts, voters);
+        return predicted.equals(facts) ? this : new ControlPlaneAvailability(predicted, states, votingHosts, voters);
     }
 
     /**

@@ -27,10 +27,11 @@ public record ControlPlaneAvailabilityCheck(
 
     /** Returns whether the step restarts a healthy member or API server and so must run on one host at a time. */
     public boolean needsRollingRestart() {
-        return Arrays.stream(ControlPlaneService.values())
-                .anyMatch(service -> before.isServicePossiblyAvailable(service)
-                        && !findHostsWithMatchingDisruption(service, ServiceDisruptionTracker::restartsService)
-                                .isEmpty());
+        return !actions.isEmpty()
+                && Arrays.stream(ControlPlaneService.values())
+                        .anyMatch(service -> before.isServicePossiblyAvailable(service)
+                                && !findHostsWithMatchingDisruption(service, ServiceDisruptionTracker::restartsService)
+                                        .isEmpty());
     }
 
     /**
@@ -65,6 +66,9 @@ public record ControlPlaneAvailabilityCheck(
      * cluster of this size cannot avoid. All hosts of the step are assumed to act at the same time.
      */
     public List<Problem> findAvailabilityProblems(String name) {
+        if (actions.isEmpty()) {
+            return List.of();
+        }
         var problems = new ArrayList<Problem>();
         for (var service : ControlPlaneService.values()) {
             if (before.isServicePossiblyAvailable(service)) {

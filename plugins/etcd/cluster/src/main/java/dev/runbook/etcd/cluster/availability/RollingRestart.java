@@ -75,6 +75,9 @@ public final class RollingRestart {
      */
     public static List<Action> addHealthChecks(
             ControlPlaneContext context, List<Action> change, Set<ControlPlaneService> declared) {
+        if (declared.isEmpty() && !ControlPlaneService.isAnyConfiguredOn(context.facts())) {
+            return change;
+        }
         return new RollingRestart(context, change, declared).buildActions();
     }
 

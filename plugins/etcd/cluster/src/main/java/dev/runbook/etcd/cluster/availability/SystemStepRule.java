@@ -118,7 +118,9 @@ public final class SystemStepRule implements PlanRule {
             return mayAffectControlPlane(type, parameters);
         }
         return facts.find(ClusterFacts.class).stream()
-                .flatMap(cluster -> cluster.hosts().values().stream())
+                .flatMap(cluster -> step.hosts().keySet().stream()
+                        .flatMap(host -> Stream.ofNullable(cluster.hosts().get(host))))
+                .filter(host -> host.manifests().isPresent())
                 .anyMatch(host ->
                         step.actionsOn(host.host()).stream().anyMatch(action -> affectsStaticPods(action, host)));
     }
@@ -166,6 +168,9 @@ public final class SystemStepRule implements PlanRule {
 
     /** Returns the plan that replaces actions which would remove a running member's data or rewrite an unchanged manifest. */
     private static Optional<StepPlan> checkPaths(List<Action> actions, ControlPlaneContext context) {
+        if (context.facts().member().isEmpty() && context.facts().manifests().isEmpty()) {
+            return Optional.empty();
+        }
         boolean overwritesOnePath = actions.stream()
                         .flatMap(action -> action.streamEffects(Effect.OverwritesPath.class))
                         .count()

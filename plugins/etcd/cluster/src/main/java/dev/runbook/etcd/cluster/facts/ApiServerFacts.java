@@ -2,7 +2,6 @@ package dev.runbook.etcd.cluster.facts;
 
 import static dev.runbook.api.model.UrlHostFormatter.parseAddress;
 
-import dev.runbook.api.model.HostQueryResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,15 +49,21 @@ public record ApiServerFacts(String starter, Map<String, String> flags, List<Str
                 .or(() -> Optional.ofNullable(host.units().get(API_SERVER + ".service"))
                         .map(unit ->
                                 fromCommandText(unit.unit(), unit.properties().getOrDefault("ExecStart", ""))))
-                .or(() -> OTHER_STARTERS.stream()
-                        .filter(host.units()::containsKey)
-                        .map(unit -> fromCommandText(unit, ""))
-                        .findFirst())
-                .or(() -> host.containers().stream()
-                        .filter(container -> container.name().equals(API_SERVER))
-                        .map(HostQueryResult.ContainerInfo::pod)
-                        .map(pod -> fromCommandText("pod " + pod, ""))
-                        .findFirst());
+                .or(() -> findOtherStarter(host).map(starter -> fromCommandText(starter, "")));
+    }
+
+    private static Optional<String> findOtherStarter(HostFacts host) {
+        for (var unit : OTHER_STARTERS) {
+            if (host.units().containsKey(unit)) {
+                return Optional.of(unit);
+            }
+        }
+        for (var container : host.containers()) {
+            if (container.name().equals(API_SERVER)) {
+                return Optional.of("pod " + container.pod());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Parses API server flags from a manifest or command line. Used when the effective flags are unknown. */

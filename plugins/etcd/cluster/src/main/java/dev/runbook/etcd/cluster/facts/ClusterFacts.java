@@ -183,6 +183,9 @@ public record ClusterFacts(
 
     @Override
     public List<String> listCriticalUnits(String host) {
+        if (!ControlPlaneService.isAnyConfiguredOn(of(host))) {
+            return List.of();
+        }
         return Stream.of(ControlPlaneService.values())
                 .flatMap(service -> service.streamRequiredUnits(of(host)))
                 .toList();

@@ -58,6 +58,11 @@ public enum ControlPlaneService {
         return host.manifest(component).map(file -> file.path());
     }
 
+    /** Returns whether a host has an etcd member or an API server that a step could interrupt. */
+    public static boolean isAnyConfiguredOn(HostFacts host) {
+        return ETCD.isConfiguredOn(host) || API_SERVER.isConfiguredOn(host);
+    }
+
     public boolean isConfiguredOn(HostFacts host) {
         return findUnit(host).isPresent() || findManifestPath(host).isPresent();
     }

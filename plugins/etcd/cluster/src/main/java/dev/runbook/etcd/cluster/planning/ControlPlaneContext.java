@@ -14,18 +14,43 @@ import dev.runbook.etcd.cluster.snapshot.SnapshotReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A view of a {@link StepContext} that adds the facts about the control plane.
- *
- * @param cluster the cluster facts, including the control plane hosts that earlier steps create
  */
-public record ControlPlaneContext(StepContext general, ClusterFacts cluster) {
+public final class ControlPlaneContext {
     /** The assumed throughput of a busy disk, in bytes per second. */
     public static final int SLOW_DISK_BYTES_PER_SECOND = 10_000_000;
 
+    private final StepContext general;
+
+    /** Built on first use, because it covers all hosts, and most steps need only the facts of their own host. */
+    private @Nullable ClusterFacts cluster;
+
+    private ControlPlaneContext(StepContext general) {
+        this.general = general;
+    }
+
     public static ControlPlaneContext of(StepContext general) {
-        return new ControlPlaneContext(general, ClusterFacts.from(general.facts()));
+        return new ControlPlaneContext(general);
+    }
+
+    public StepContext general() {
+        return general;
+    }
+
+    /** Returns the cluster facts, including the control plane hosts that earlier steps create. */
+    public ClusterFacts cluster() {
+        if (cluster == null) {
+            cluster = ClusterFacts.from(general.facts());
+        }
+        return cluster;
+    }
+
+    /** Returns cluster facts of which only the hosts are certain to be up to date. */
+    private ClusterFacts getFactsOfHosts() {
+        return general.facts().find(ClusterFacts.class).orElseGet(this::cluster);
     }
 
     /** Returns the hosts on which this plan sets up a control plane. */
@@ -42,7 +67,7 @@ public record ControlPlaneContext(StepContext general, ClusterFacts cluster) {
     }
 
     public HostFacts facts() {
-        return cluster().of(host());
+        return getFactsOfHosts().of(host());
     }
 
     /**
@@ -57,7 +82,7 @@ public record ControlPlaneContext(StepContext general, ClusterFacts cluster) {
      * snapshots that this plan restores.
      */
     public long largestDatabaseBytes() {
-        return Math.max(cluster().largestDatabaseBytes(), snapshots().largestSnapshotSize());
+        return Math.max(getFactsOfHosts().largestDatabaseBytes(), snapshots().largestSnapshotSize());
     }
 
     /** Returns the step's timeout if set. Otherwise, adds the time to load the largest database to the default. */
