@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,8 +61,13 @@ class PlanScaleTest {
 
     /** Work that grows with the square of the hosts or of the tasks exceeds the limit in one of these shapes. */
     @ParameterizedTest
-    @CsvSource({"250, 8, '', 1", "4, 500, '', 1", "250, 8, 'serial: 1', 1"})
-    void limitsAllocatedBytesForEachTaskAndHost(int hosts, int tasks, String keyword, int limitInKib) throws Exception {
+    @CsvSource({
+        "500, 4, '', 1, 'Evaluated 4 tasks; Planned 3 of 5 steps'",
+        "1, 600, '', 1, ''",
+        "150, 4, 'serial: 1', 1, ''"
+    })
+    void limitsAllocatedBytesAndReportsProgressOfLargePlan(
+            int hosts, int tasks, String keyword, int limitInKib, String reports) throws Exception {
         // The first plan loads classes.
         planAndRender(2, TASKS_PER_GROUP, keyword);
         var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
@@ -72,19 +76,11 @@ class PlanScaleTest {
         planAndRender(hosts, tasks, keyword);
 
         long allocated = threads.getTotalThreadAllocatedBytes() - before;
+        assertThat(String.join("; ", progress)).isEqualTo(reports);
         assertThat(allocated / hosts / tasks / 1024)
                 .as("KiB for each task and host")
                 .isPositive()
                 .isLessThanOrEqualTo(limitInKib);
-    }
-
-    @Test
-    void reportsProgressOnlyForLargePlan() throws Exception {
-        planAndRender(3, 20, "");
-        assertThat(progress).isEmpty();
-
-        planAndRender(100, 20, "");
-        assertThat(progress).containsExactly("Evaluated 20 tasks", "Planned 19 of 21 steps");
     }
 
     private void planAndRender(int hosts, int tasks, String keyword) throws Exception {

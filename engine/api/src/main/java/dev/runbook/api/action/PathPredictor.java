@@ -99,7 +99,7 @@ record PathPredictor(PredictedHostState host, String path) {
     }
 
     private PathPrediction predictWrite(WriteOptions options, RequestedFileAttributes requested, PathState file) {
-        var sha256 = file.findContentHash();
+
         var created = file.withAttributes(requested.applyTo(NEW_FILE));
         return resolve("write", false, created, found -> {
             if (options.keepsExisting() && !(found.state() instanceof PathState.AbsentPath)) {
@@ -108,7 +108,8 @@ record PathPredictor(PredictedHostState host, String path) {
             if (found.state() instanceof PathState.Directory) {
                 return refuseDirectoryAsDestination();
             }
-            if (sha256.isPresent() && found.state().findContentHash().equals(sha256)) {
+            var sha256 = found.state().findContentHash();
+            if (sha256.isPresent() && file.findContentHash().equals(sha256)) {
                 return changeAttributes(found, requested, "content, owner and mode");
             }
             return found.state()

@@ -106,7 +106,7 @@ public record RequestedFileAttributes(
     }
 
     public boolean isEmpty() {
-        return equals(NONE);
+        return mode.isEmpty() && owner.isEmpty() && group.isEmpty() && ownerName.isEmpty() && groupName.isEmpty();
     }
 
     /** Returns whether the mode, the owner and the group are known, whatever they were before. */

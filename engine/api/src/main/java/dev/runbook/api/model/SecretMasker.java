@@ -26,6 +26,9 @@ public final class SecretMasker {
 
     /** Replaces each secret with the result of a function, which is called for each line of a multi-line secret. */
     public static String replaceSecrets(String text, UnaryOperator<String> replacement) {
+        if (text.isEmpty()) {
+            return text;
+        }
         var secret = SecretScanner.findSecretCharacters(text);
         var masked = new StringBuilder();
         int copied = 0;

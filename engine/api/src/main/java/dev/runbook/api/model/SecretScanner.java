@@ -4,7 +4,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Finds the secrets in a text for {@link SecretMasker}. The scanner does not parse the text, because its format is
@@ -89,10 +88,13 @@ final class SecretScanner {
             this(markers, Pattern.compile(pattern));
         }
 
-        Stream<MatchResult> findIn(String text) {
-            return markers.stream().anyMatch(text::contains)
-                    ? pattern.matcher(text).results()
-                    : Stream.empty();
+        List<MatchResult> findIn(String text) {
+            for (var marker : markers) {
+                if (text.contains(marker)) {
+                    return pattern.matcher(text).results().toList();
+                }
+            }
+            return List.of();
         }
     }
 

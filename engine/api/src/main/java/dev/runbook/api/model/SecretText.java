@@ -3,7 +3,6 @@ package dev.runbook.api.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -66,14 +65,24 @@ public record SecretText(List<SecretTextPart> parts) {
 
     /** Returns this value as a plain string, or empty if it refers to a secret input. */
     public Optional<String> findPlainText() {
-        return parts.stream().anyMatch(SecretTextPart::secret) ? Optional.empty() : Optional.of(toString());
+        for (var part : parts) {
+            if (part.secret()) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(toString());
     }
 
     /** Returns the text for display, with {@code <secret NAME>} in place of each secret. */
     @Override
     public String toString() {
-        return parts.stream()
-                .map(part -> part.secret() ? "<secret " + part.value() + ">" : part.value())
-                .collect(Collectors.joining());
+        if (parts.size() == 1 && !parts.getFirst().secret()) {
+            return parts.getFirst().value();
+        }
+        var text = new StringBuilder();
+        for (var part : parts) {
+            text.append(part.secret() ? "<secret " + part.value() + ">" : part.value());
+        }
+        return text.toString();
     }
 }

@@ -69,7 +69,13 @@ record SettingName(String words) {
 
     /** Returns false if no name in a text can hold a secret. */
     static boolean mayContainNameOfSecret(String text) {
-        return STEMS.stream().anyMatch(text.toLowerCase(Locale.ROOT)::contains);
+        var lowerCase = text.toLowerCase(Locale.ROOT);
+        for (var stem : STEMS) {
+            if (lowerCase.contains(stem)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean isPassword() {

@@ -41,6 +41,9 @@ public final class FilePlanner {
     private String reasonForNoChange = "";
     private PredictedHostState state;
 
+    /** The last action, if {@link #state} does not include it yet. Most steps have no further action that needs it. */
+    private Optional<Action> unapplied = Optional.empty();
+
     private FilePlanner(StepContext context) {
         this.context = context;
         this.state = context.predictedHostState();
@@ -82,10 +85,12 @@ public final class FilePlanner {
 
     /** Returns the path on the host that a change reads, unless an earlier action of the step provides it. */
     private static Optional<String> findSource(PathAction change) {
-        return change.streamEffects(Effect.WritesIntoDirectory.class)
-                .flatMap(write -> write.source().stream())
-                .filter(source -> !PathAction.isStaged(source))
-                .findFirst();
+        for (var effect : change.effects()) {
+            if (effect instanceof Effect.WritesIntoDirectory write) {
+                return write.source().filter(source -> !PathAction.isStaged(source));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns where a transfer can stage the content for a destination. The file is deleted when the run ends. */
@@ -130,11 +135,18 @@ public final class FilePlanner {
     }
 
     private void append(Action action) {
+        updateState();
         actions.add(action);
-        state = action.predictState(state);
+        unapplied = Optional.of(action);
+    }
+
+    private void updateState() {
+        unapplied.ifPresent(action -> state = action.predictState(state));
+        unapplied = Optional.empty();
     }
 
     private Optional<StepPlan> addWithParents(List<Action> transfers, PathAction change) {
+        updateState();
         var parent = change.path().substring(0, change.path().lastIndexOf('/'));
         boolean createsParents = change.goal() instanceof PathAction.Edit edit
                 && edit.ifMissing() == PathAction.IfMissing.CREATE
@@ -148,6 +160,7 @@ public final class FilePlanner {
 
     /** Adds an action, unless it is certain to change nothing. Returns a failure if it is certain to fail. */
     private Optional<StepPlan> add(List<Action> transfers, PathAction requested) {
+        updateState();
         var change = adaptToHost(requested);
         if (mayExposeSecrets(change)) {
             if (PathResolution.resolve(state, change.path(), change.goal() instanceof PathAction.Edit)

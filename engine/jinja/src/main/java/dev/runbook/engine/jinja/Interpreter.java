@@ -71,11 +71,14 @@ final class Interpreter {
         this.variables = variables;
     }
 
-    Object run(List<Statement> body) {
+    Object run(List<Statement> body, boolean needsGuard) {
         try {
+            var frame = new Frame(new HashMap<>(), Optional.empty());
+            if (!needsGuard) {
+                return capture(body, frame);
+            }
             return new EvaluationGuard()
-                    .run(() -> ScopedValue.where(VARIABLES, variables)
-                            .call(() -> capture(body, new Frame(new HashMap<>(), Optional.empty()))));
+                    .run(() -> ScopedValue.where(VARIABLES, variables).call(() -> capture(body, frame)));
         } catch (LimitExceededException e) {
             var failure = JinjaException.limitExceeded(e);
             throw current.map(token -> locate(failure, token)).orElse(failure).at(source.position());

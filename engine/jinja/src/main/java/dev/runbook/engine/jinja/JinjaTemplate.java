@@ -15,11 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A parsed template. Its methods throw {@link JinjaException} where the result could differ from Ansible's. */
 public final class JinjaTemplate {
     public static final String SYNTAX_HINT = "use Jinja syntax, such as `a == b and not c` or `a | default(b)`";
+
+    private static final int MAX_UNGUARDED_LENGTH = 256;
 
     private final Scalar source;
     private final boolean isVariable;
@@ -168,12 +171,22 @@ public final class JinjaTemplate {
      * @param variables returns the value of a variable, or an {@link Undefined}. The values are never modified.
      */
     public Object evaluate(Function<String, Object> variables) {
+        return evaluate(variables, _ -> false);
+    }
+
+    /**
+     * Evaluates the template like {@link #evaluate(Function)}. A short template that only inserts small values cannot exceed
+     * a limit, so it is spared the change to the thread of an {@code EvaluationGuard}, which costs more than the evaluation.
+     *
+     * @param isSmall returns whether a variable is a short string or a number that needs no evaluation
+     */
+    public Object evaluate(Function<String, Object> variables, Predicate<String> isSmall) {
         exceededLimit.ifPresent(failure -> {
             throw failure;
         });
         Object result;
         try {
-            result = new Interpreter(source, isVariable, variables).run(body);
+            result = new Interpreter(source, isVariable, variables).run(body, !insertsOnly(isSmall));
         } catch (JinjaException e) {
             if (e.kind() == JinjaException.Kind.LIMIT) {
                 exceededLimit = Optional.of(e);
@@ -201,5 +214,23 @@ public final class JinjaTemplate {
     private static int countTrailingNewlines(String text) {
         return text.length()
                 - StringMethods.strip(text, Optional.of("\n"), false, true).length();
+    }
+
+    private boolean insertsOnly(Predicate<String> isSmall) {
+        if (source.text().length() > MAX_UNGUARDED_LENGTH) {
+            return false;
+        }
+        for (var statement : body) {
+            boolean isSimple = statement instanceof Statement.Output(Term.Literal _)
+                    || statement instanceof Statement.Located(var _, Statement.Output(Term.Literal _))
+                    || (statement
+                                    instanceof
+                                    Statement.Located(var _, Statement.Output(Term.Located(var _, Term.Name(var name))))
+                            && isSmall.test(name));
+            if (!isSimple) {
+                return false;
+            }
+        }
+        return true;
     }
 }

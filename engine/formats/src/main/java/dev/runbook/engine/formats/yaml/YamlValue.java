@@ -99,6 +99,12 @@ public sealed interface YamlValue {
             Optional<String> tag,
             YamlScalarSourceMap source)
             implements YamlValue {
+        /** Hashes only the text and the line, because scalars are the keys of caches that every evaluation uses. */
+        @Override
+        public int hashCode() {
+            return 31 * text.hashCode() + position.line();
+        }
+
         public boolean isNull() {
             return kind == ScalarKind.NULL;
         }

@@ -7,6 +7,8 @@ import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.language.expression.EvaluationResult;
 import dev.runbook.engine.language.expression.ExpressionScope;
 import dev.runbook.engine.language.expression.Template;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,12 +43,7 @@ record StaticParameterConverter(Map<String, Object> inputs) {
             case ParameterValue.ExpressionParameter(var template, var shape) -> convertExpression(template);
             case ParameterValue.TemplateFileParameter file ->
                 new RawStepParameter.ExpressionValue("", file.references());
-            case ParameterValue.HostParameters(var records) ->
-                records.values().stream()
-                        .distinct()
-                        .map(StaticParameterConverter::convertConstant)
-                        .reduce(StaticParameterConverter::keepCommonParts)
-                        .orElseThrow();
+            case ParameterValue.HostParameters(var records) -> convertCommonParts(records.values());
             case ParameterValue.OptionalParameter(var inner) -> convert(inner);
             case ParameterValue.ListParameter(var items) ->
                 new RawStepParameter.ListValue(
@@ -60,6 +57,32 @@ record StaticParameterConverter(Map<String, Object> inputs) {
                 new RawStepParameter.ExpressionValue("", merged.references());
             case ParameterValue.RecordParameter built -> convertFields(built.shape(), built);
         };
+    }
+
+    /** Converts what the parameters of all hosts have in common. Most fields are equal, and are converted only once. */
+    private static RawStepParameter convertCommonParts(Collection<? extends Record> records) {
+        if (records.stream().anyMatch(ParameterValue.UnfinishedParameters.class::isInstance)) {
+            return convertAndMerge(records);
+        }
+        var values = new LinkedHashMap<String, List<Object>>();
+        for (var record : records) {
+            ParameterSchemaFactory.readComponents(record).forEach((name, value) -> {
+                var seen = values.computeIfAbsent(name, _ -> new ArrayList<>());
+                if (seen.isEmpty() || !seen.getLast().equals(value)) {
+                    seen.add(value);
+                }
+            });
+        }
+        var fields = new LinkedHashMap<String, RawStepParameter>();
+        values.forEach((name, seen) -> fields.put(name, convertAndMerge(seen)));
+        return new RawStepParameter.MappingValue(fields);
+    }
+
+    private static RawStepParameter convertAndMerge(Collection<?> values) {
+        return values.stream()
+                .map(StaticParameterConverter::convertConstant)
+                .reduce(StaticParameterConverter::keepCommonParts)
+                .orElseThrow();
     }
 
     private static RawStepParameter keepCommonParts(RawStepParameter first, RawStepParameter second) {

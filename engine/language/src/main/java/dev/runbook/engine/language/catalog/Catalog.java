@@ -31,6 +31,7 @@ public final class Catalog {
 
     private final List<Plugin> plugins;
     private final Map<String, StepType<?>> types = new LinkedHashMap<>();
+    private final Map<String, StepType<?>> typesByModule = new ConcurrentHashMap<>();
     private final Map<String, Plugin> providers = new HashMap<>();
     private final Map<Class<?>, List<?>> extensions = new ConcurrentHashMap<>();
 
@@ -104,6 +105,16 @@ public final class Catalog {
 
     public Optional<StepType<?>> find(String name) {
         return Optional.ofNullable(types.get(name));
+    }
+
+    /** Returns the first step type that stands for an Ansible module. */
+    public Optional<StepType<?>> findByModule(String module) {
+        return Optional.ofNullable(typesByModule.computeIfAbsent(
+                module,
+                _ -> types.values().stream()
+                        .filter(type -> type.ansibleModules().containsKey(module))
+                        .findFirst()
+                        .orElse(null)));
     }
 
     /** Returns the plugin that provides the step type with the given name. */

@@ -47,6 +47,7 @@ public final class HostVariables {
                     + "|play_hosts|playbook_dir|environment|vars");
 
     private static final int MAX_DEPTH = 40;
+    private static final int MAX_SMALL_LENGTH = 256;
 
     /** The state that all hosts of one evaluation share. */
     private record Evaluation(
@@ -99,6 +100,29 @@ public final class HostVariables {
     /** Evaluates the templates in a value with these variables. The result may be or contain an {@link Undefined}. */
     public Object evaluate(YamlValue value) {
         return evaluate(value, List.of(""));
+    }
+
+    /** Returns whether a variable is a short string or a number, without evaluating any YAML. */
+    private boolean isSmall(String name) {
+        if (evaluation.stack().size() > 1) {
+            // An enclosing template already has a guard.
+            return false;
+        }
+        try {
+            var value = overrides
+                    .apply(name)
+                    .or(() -> Optional.ofNullable(host.vars().get(name)))
+                    .orElseGet(() -> load(name));
+            return switch (value) {
+                case Scalar scalar ->
+                    !scalar.isEncryptedOrTemplated() && scalar.text().length() <= MAX_SMALL_LENGTH;
+                case String text -> text.length() <= MAX_SMALL_LENGTH;
+                case Object _ -> value instanceof Long;
+            };
+        } catch (JinjaException e) {
+            // The evaluation reports the failure with its position.
+            return false;
+        }
     }
 
     private Object load(String name) {
@@ -251,7 +275,7 @@ public final class HostVariables {
         }
         evaluation.stack().push(scalar);
         try {
-            return host.origin().parse(scalar).evaluate(this::lookUp);
+            return host.origin().parse(scalar).evaluate(this::lookUp, this::isSmall);
         } catch (JinjaException e) {
             if (e.kind() == JinjaException.Kind.UNDEFINED) {
                 return new Undefined(e);

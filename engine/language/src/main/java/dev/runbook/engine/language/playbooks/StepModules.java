@@ -34,10 +34,7 @@ import java.util.function.Supplier;
 /** The modules for which the step types of plugins stand. */
 record StepModules(TaskScope scope, ModuleArguments arguments) {
     Optional<Outcome> find(String module) {
-        return scope.expansion.catalog.types().stream()
-                .filter(type -> type.ansibleModules().containsKey(module))
-                .findFirst()
-                .map(type -> bind(type, module));
+        return scope.expansion.catalog.findByModule(module).map(type -> bind(type, module));
     }
 
     private <P extends Record> Outcome bind(StepType<P> type, String module) {

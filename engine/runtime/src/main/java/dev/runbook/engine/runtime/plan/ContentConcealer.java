@@ -34,7 +34,10 @@ final class ContentConcealer {
     private static final Pattern GENERATED_DIRECTORY = Pattern.compile(".*(/tmp\\.\\w{10}|\\d{15})");
 
     private final Set<HostFile> privateFiles = new HashSet<>();
-    private final Map<Action, Set<String>> destinations = new HashMap<>();
+
+    /** The paths that each action changes, by host. */
+    private final Map<String, Map<Action, Set<String>>> destinations = new HashMap<>();
+
     private final Set<String> exemptStepTypes = new HashSet<>();
 
     private final Set<HostFile> earlierPrivateFiles;
@@ -73,6 +76,7 @@ final class ContentConcealer {
             }
         }
         destinations
+                .computeIfAbsent(context.host(), _ -> new HashMap<>())
                 .computeIfAbsent(action, _ -> HashSet.newHashSet(paths.size()))
                 .addAll(paths);
         return conceals ? action.conceal() : action;
@@ -91,7 +95,8 @@ final class ContentConcealer {
             var actions = new ArrayList<Action>();
             for (var action : plan.actions()) {
                 actions.add(
-                        destinations.getOrDefault(action, Set.of()).stream().anyMatch(isHidden)
+                        destinations.getOrDefault(host, Map.of()).getOrDefault(action, Set.of()).stream()
+                                        .anyMatch(isHidden)
                                 ? action.conceal()
                                 : action);
             }
@@ -101,9 +106,13 @@ final class ContentConcealer {
 
     /** Returns the paths that an action changes, without symbolic links as far as those are known. */
     private static List<String> listDestinations(Action action, PredictedHostState state) {
-        var named = new ArrayList<>(action.streamAffectedPaths().toList());
-        for (var write : action.streamEffects(Effect.WritesIntoDirectory.class).toList()) {
-            if (PathResolution.isDirectory(state, write.directory())) {
+        var named = new ArrayList<String>();
+        for (var effect : action.effects()) {
+            if (effect instanceof Effect.PathEffect change) {
+                named.addAll(change.paths());
+            }
+            if (effect instanceof Effect.WritesIntoDirectory write
+                    && PathResolution.isDirectory(state, write.directory())) {
                 named.add(write.directory() + "/" + write.name());
             }
         }
@@ -130,8 +139,10 @@ final class ContentConcealer {
         int umask = Integer.parseInt(context.identity().umask().orElse(HostQueryResult.NodeIdentity.USUAL_UMASK), 8);
         var attributes =
                 isUnknown ? PathAttributes.PRIVATE_FILE : new PathAttributes(FileMode.format(0666 & ~umask), 0, 0);
-        for (var effect : action.streamEffects(Effect.SetsAttributes.class).toList()) {
-            attributes = effect.attributes().applyTo(attributes);
+        for (var effect : action.effects()) {
+            if (effect instanceof Effect.SetsAttributes(var requested)) {
+                attributes = requested.applyTo(attributes);
+            }
         }
         return !attributes.isWorldReadable();
     }

@@ -87,6 +87,10 @@ public final class RollbackRestartScheduler {
     private final Map<Integer, Map<String, HostPlan>> edits = new HashMap<>();
 
     private final Map<String, NavigableMap<Integer, PlannedStep>> stepsByHost = new HashMap<>();
+
+    /** The results of {@link #streamChangedPaths} by host and step index. Every restart looks at all earlier steps. */
+    private final Map<String, Map<Integer, List<String>>> changedPaths = new HashMap<>();
+
     private final BitSet checkpoints = new BitSet();
     private final BitSet rollbackStops = new BitSet();
 
@@ -509,9 +513,13 @@ public final class RollbackRestartScheduler {
     }
 
     private static Optional<UndoCommand> findUndoCommand(PlannedStep step, String host) {
-        return step.actionsOn(host).stream()
-                .flatMap(action -> findUndoCommand(action).stream())
-                .findFirst();
+        for (var action : step.actionsOn(host)) {
+            var undo = findUndoCommand(action);
+            if (undo.isPresent()) {
+                return undo;
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns whether the step starts, stops or restarts a managed service on the host. */
@@ -617,10 +625,18 @@ public final class RollbackRestartScheduler {
 
     /** Returns the paths outside the run's own directories that the step changes, and that a rollback restores. */
     private Stream<String> streamChangedPaths(PlannedStep step, String host) {
+        return changedPaths
+                .computeIfAbsent(host, _ -> new HashMap<>())
+                .computeIfAbsent(step.index(), _ -> listChangedPaths(step, host))
+                .stream();
+    }
+
+    private List<String> listChangedPaths(PlannedStep step, String host) {
         return step.actionsOn(host).stream()
                 .filter(action -> action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions)
                 .flatMap(Action::streamAffectedPaths)
-                .filter(path -> !path.contains(run.id()));
+                .filter(path -> !path.contains(run.id()))
+                .toList();
     }
 
     private PredictedHostState getStateBefore(int step, String host) {

@@ -84,6 +84,11 @@ public final class UnifiedDiff {
 
     /** Renders changed lines. A line that differs from the other version only in its invisible end gets a note. */
     private static Chunk<String> renderChunk(Chunk<String> chunk, List<String> shown, Chunk<String> other) {
+        if (chunk.size() == 0 || other.size() == 0) {
+            return new Chunk<>(
+                    chunk.getPosition(),
+                    List.copyOf(shown.subList(chunk.getPosition(), chunk.getPosition() + chunk.size())));
+        }
         var counterparts = other.getLines().stream().map(String::stripTrailing).collect(Collectors.toSet());
         var lines = new ArrayList<String>();
         for (var line : chunk.getLines()) {

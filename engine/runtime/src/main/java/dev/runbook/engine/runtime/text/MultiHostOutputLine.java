@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * shown as {@code <host>}, {@code <address>} and {@code <id>}. Lines with any other difference are not merged.
  */
 public final class MultiHostOutputLine {
-    private static final Pattern WORD = Pattern.compile("\\[[0-9a-f:]+]|[\\w.-]+|.", Pattern.DOTALL);
+    private static final Pattern BRACKETED = Pattern.compile("\\[[0-9a-f:]+]");
     private static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}|\\[[0-9a-f]*:[0-9a-f:]+]");
     private static final int MIN_ID_LENGTH = 14;
     private static final Pattern HEX_ID = Pattern.compile("[0-9a-f]{" + MIN_ID_LENGTH + ",16}");
@@ -63,10 +63,27 @@ public final class MultiHostOutputLine {
 
     private MultiHostOutputLine(String host, String line, boolean hideIds) {
         hosts.add(host);
-        var matcher = WORD.matcher(line);
-        while (matcher.find()) {
-            words.add(TextToken.of(matcher.group(), host, hideIds));
+        for (int start = 0, end; start < line.length(); start = end) {
+            end = findEndOfWord(line, start);
+            words.add(TextToken.of(line.substring(start, end), host, hideIds));
         }
+    }
+
+    /** A word is a name or a number, an IPv6 address in brackets, or any other single character. */
+    private static int findEndOfWord(String line, int start) {
+        if (line.charAt(start) == '[') {
+            var bracketed = BRACKETED.matcher(line).region(start, line.length());
+            return bracketed.lookingAt() ? bracketed.end() : start + 1;
+        }
+        int end = start;
+        while (end < line.length() && isPartOfName(line.charAt(end))) {
+            end++;
+        }
+        return end > start ? end : line.offsetByCodePoints(start, 1);
+    }
+
+    private static boolean isPartOfName(char character) {
+        return (character <= 'z' && Character.isLetterOrDigit(character)) || "_.-".indexOf(character) >= 0;
     }
 
     /** Merges the output lines that several hosts share, preserving the order of each host's lines. */

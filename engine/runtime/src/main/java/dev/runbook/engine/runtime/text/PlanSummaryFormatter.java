@@ -200,9 +200,7 @@ public record PlanSummaryFormatter(OutputStyle style) {
                                             .flatMap(SerialOrigin::delegatedFor)
                                             .orElse(host),
                                     _ -> new ArrayList<>())
-                            .addAll(renderHostLines(planned)
-                                    .map(line -> line.replace(run, "<run-id>"))
-                                    .toList()));
+                            .addAll(renderHostLines(planned, run)));
         }
         return MultiHostOutputLine.mergeLinesAcrossHosts(byHost).stream()
                 .map(line -> allHosts.equals(Set.copyOf(line.hosts()))
@@ -211,19 +209,20 @@ public record PlanSummaryFormatter(OutputStyle style) {
                 .flatMap(text -> Stream.of(text.split(DIFF_LINE_BREAK)));
     }
 
-    private static Stream<String> renderHostLines(HostPlan planned) {
-        var forward = planned.actions().stream()
-                .filter(action -> action.direction().appliesToNormalRun())
-                .toList();
-        var changes = forward.stream().filter(action -> !action.isAuxiliary()).toList();
+    private static List<String> renderHostLines(HostPlan planned, String run) {
+        var shown = new ArrayList<>(planned.actions());
+        shown.removeIf(action -> !action.direction().appliesToNormalRun());
+        if (!shown.stream().allMatch(Action::isAuxiliary)) {
+            shown.removeIf(Action::isAuxiliary);
+        }
+        var lines = new ArrayList<String>();
+        shown.forEach(action -> lines.add(action.describeInPlan()));
         // Omit the "edit" action of a file that has a diff, because the diff's heading says the same.
-        var edits = planned.diffs().stream().map(diff -> "edit " + diff.path()).toList();
-        return Stream.of(
-                        (changes.isEmpty() ? forward : changes)
-                                .stream().map(Action::describeInPlan).filter(text -> !edits.contains(text)),
-                        planned.diffs().stream().map(PlanSummaryFormatter::renderDiff),
-                        planned.notes().stream())
-                .flatMap(lines -> lines);
+        planned.diffs().forEach(diff -> lines.removeIf(("edit " + diff.path())::equals));
+        planned.diffs().forEach(diff -> lines.add(renderDiff(diff)));
+        lines.addAll(planned.notes());
+        lines.replaceAll(line -> line.replace(run, "<run-id>"));
+        return lines;
     }
 
     /** Renders a file's name and changed lines as one item, so that they stay together when hosts are merged. */

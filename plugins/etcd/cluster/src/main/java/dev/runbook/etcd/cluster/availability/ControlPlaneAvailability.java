@@ -138,8 +138,9 @@ public final class ControlPlaneAvailability implements PluginFacts {
     }
 
     /** Returns a copy that uses the given cluster facts, which include the hosts that earlier steps add. */
+    @SuppressWarnings("ReferenceEquality") // A comparison of the values would read the facts of all hosts.
     public ControlPlaneAvailability withFacts(ClusterFacts predicted) {
-        return predicted.equals(facts) ? this : new ControlPlaneAvailability(predicted, states, votingHosts, voters);
+        return predicted == facts ? this : new ControlPlaneAvailability(predicted, states, votingHosts, voters);
     }
 
     /**

@@ -47,7 +47,11 @@ final class ManifestChanges {
     ManifestChanges(Plan plan) throws MemberConfigException {
         this.plan = plan;
         var states = new LinkedHashMap<HostFacts, PredictedHostState>();
-        ClusterFacts.from(plan.facts()).hosts().forEach((name, host) -> states.put(host, plan.predictFinalState(name)));
+        ClusterFacts.from(plan.facts()).hosts().forEach((name, host) -> {
+            if (host.manifests().isPresent()) {
+                states.put(host, plan.predictFinalState(name));
+            }
+        });
         for (var component : ControlPlaneComponent.ALL) {
             compareComponentManifests(component, states);
         }
