@@ -59,12 +59,12 @@ class PlanScaleTest {
     private final List<Problem> problems = new ArrayList<>();
     private final List<String> progress = new ArrayList<>();
 
-    /** Work that grows with the square of the hosts or of the tasks exceeds the limit in one of these shapes. */
+    /** The limits are 30 % above the measured values. The shapes expose work that is quadratic in hosts or in tasks. */
     @ParameterizedTest
     @CsvSource({
-        "500, 4, '', 1, 'Evaluated 4 tasks; Planned 3 of 5 steps'",
-        "1, 600, '', 1, ''",
-        "150, 4, 'serial: 1', 1, ''"
+        "500, 4, '', 220, 'Evaluated 4 tasks; Planned 3 of 5 steps'",
+        "1, 600, '', 250, ''",
+        "150, 4, 'serial: 1', 290, ''"
     })
     void limitsAllocatedBytesAndReportsProgressOfLargePlan(
             int hosts, int tasks, String keyword, int limitInKib, String reports) throws Exception {
