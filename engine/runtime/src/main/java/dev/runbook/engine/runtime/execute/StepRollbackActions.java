@@ -112,6 +112,8 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
     static StepRollbackActions of(StepState step, String host) {
         var undos = new ArrayList<UndoAction>();
         var actions = step.actionsOn(host);
+        var possible = listAllPossibleUndoActions(actions);
+        int next = 0;
         for (int index = actions.size() - 1; index >= 0; index--) {
             if (!needsUndo(step, host, index)) {
                 continue;
@@ -119,13 +121,16 @@ record StepRollbackActions(List<UndoAction> undos, Optional<IrreversibleAction> 
             if (actions.get(index).rollbackStrategy() instanceof RollbackStrategy.UnsupportedRollback(var reason)) {
                 return new StepRollbackActions(undos, Optional.of(new IrreversibleAction(actions.get(index), reason)));
             }
-            int actionIndex = index;
-            listAllPossibleUndoActions(actions).stream()
-                    .filter(item -> item.index() == actionIndex && !item.isPrecondition())
-                    .forEach(undos::add);
+            // The possible undo actions are in the order of this loop.
+            for (; next < possible.size() && possible.get(next).index() >= index; next++) {
+                var undo = possible.get(next);
+                if (undo.index() == index && !undo.isPrecondition()) {
+                    undos.add(undo);
+                }
+            }
         }
         if (!undos.isEmpty()) {
-            listAllPossibleUndoActions(actions).stream()
+            possible.stream()
                     .filter(UndoAction::isPrecondition)
                     .filter(item -> !item.isDeferredRestart() || needsUndo(step, host, item.index()))
                     .forEach(undos::addFirst);

@@ -22,7 +22,12 @@ public record RestartDuty(int step, String host, int position, List<Integer> ind
 
     /** Returns the position of the duty to which an action belongs, or empty for any other action. */
     public static Optional<Integer> findPosition(Action action) {
-        return action.streamEffects(Effect.RepeatsRestart.class).findFirst().flatMap(Effect.RepeatsRestart::position);
+        for (var effect : action.effects()) {
+            if (effect instanceof Effect.RepeatsRestart restart) {
+                return restart.position();
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the duties that a step stores. */
