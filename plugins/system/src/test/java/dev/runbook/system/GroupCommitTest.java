@@ -206,6 +206,35 @@ class GroupCommitTest extends LocalShellsTestBase {
         assertNoRecords();
     }
 
+    @Test
+    void refusesToResumeOverEditOfFileThatKilledGroupHasNotReached() throws Exception {
+        intercept("mv", "case \"$*\" in */new/b*/app/sub/b) kill -KILL 0 ;; esac");
+        try (var plan = prepare("steps: [" + WRITES + "]")) {
+            assertThatThrownBy(() -> engine.apply(plan, new CrashOnLostConnection()))
+                    .hasStackTraceContaining("the controller crashes");
+            var run = plan.plan().run().id();
+            runShell("echo edited >app/c");
+
+            var refused = engine.resume(engine.findRun(run), plan.fleet(), List.of(), listener);
+
+            assertThat(directory.resolve("app/c")).hasContent("edited");
+            assertThat(refused.outcome().toString()).contains("/app/c was edited while the run was paused");
+
+            runShell("mv app/c saved");
+            var resumed = engine.resume(engine.findRun(run), plan.fleet(), List.of(), listener);
+
+            assertThat(resumed.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+            assertThat(runShell("cat app/a app/sub/b app/c saved")).isEqualTo("newnewnewedited\n");
+        }
+    }
+
+    @Test
+    void rollsBackLaterMembersIfFirstOneFailsAfterReconnect() throws Exception {
+        intercept("mv", "case \"$*\" in */new/c*) kill -KILL 0 ;; *'/new ./a') exit 1 ;; esac");
+
+        assertRollsBackFromStep(0, WRITES);
+    }
+
     private static final class CrashOnLostConnection implements RunListener {
         @Override
         public void accept(RunEvent event) {

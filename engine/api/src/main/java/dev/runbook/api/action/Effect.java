@@ -1,6 +1,7 @@
 package dev.runbook.api.action;
 
 import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.SecretText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -40,8 +41,18 @@ public sealed interface Effect {
     /** Changes a path in a way that cannot discard an edit, for example by setting its mode. */
     record ChangesPath(String path) implements PathEffect {}
 
-    /** Writes a path, whatever it contained before. */
-    record OverwritesPath(String path) implements DiscardsContent {}
+    /**
+     * Writes a path, whatever it contained before.
+     *
+     * @param content the new content, if it is known and written atomically. Any other new content is then somebody
+     *     else's edit, even if the action was killed.
+     */
+    record OverwritesPath(String path, Optional<SecretText> content) implements DiscardsContent {
+        /** Declares a write whose content is unknown. */
+        public OverwritesPath(String path) {
+            this(path, Optional.empty());
+        }
+    }
 
     /** Removes a path, whatever it contains. */
     record RemovesPath(String path) implements DiscardsContent {}

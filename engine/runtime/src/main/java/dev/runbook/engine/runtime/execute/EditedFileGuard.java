@@ -6,6 +6,7 @@ import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.api.model.SuggestedCommand;
 import dev.runbook.engine.runtime.execute.EditedTreeFinder.RemainingAction;
@@ -190,6 +191,24 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
             };
         }
 
+        /** Returns whether an action may have left a version. */
+        boolean mayHaveWritten(String path, String version) {
+            for (var action : unrecorded) {
+                if (!mayChange(action, path)) {
+                    continue;
+                }
+                var content = action.streamEffects(Effect.OverwritesPath.class)
+                        .filter(write -> write.path().equals(path))
+                        .findFirst()
+                        .flatMap(Effect.OverwritesPath::content)
+                        .flatMap(SecretText::findPlainText);
+                if (content.isEmpty() || version.equals(formatVersion(path, Sha256.hashText(content.get())))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
         Edit toEdit(String path, String step, LastAction lastAction) {
             return new Edit(path, step, false, lastAction == LastAction.ENDED || !mayHaveChanged(path));
         }
@@ -249,7 +268,8 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
         var versions = readCurrentVersions(host, List.copyOf(steps.keySet()));
         versions.values().removeAll(known.get());
         var edits = new ArrayList<Edit>();
-        for (var path : versions.keySet()) {
+        for (var version : versions.entrySet()) {
+            var path = version.getKey();
             var step = steps.getOrDefault(path, "");
             if (!progress.mayHaveChanged(path)) {
                 edits.add(new Edit(path, step, true, true));
@@ -258,7 +278,13 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
             var changes = trees.query(
                             List.of(new RecentChangeQuery(claim.run(), path, RecentChangeQuery.Scope.FILE, "")))
                     .getFirst();
-            if (!changes.names().isEmpty() && !progress.explainsRecentChange(path, changes.lastAction())) {
+            if (changes.names().isEmpty()) {
+                continue;
+            }
+            if (!progress.mayHaveWritten(path, version.getValue())) {
+                // All writes of a killed group have begun, including those that never reached their file.
+                edits.add(new Edit(path, step, false, true));
+            } else if (!progress.explainsRecentChange(path, changes.lastAction())) {
                 edits.add(progress.toEdit(path, step, changes.lastAction()));
             }
         }
@@ -381,9 +407,13 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
         var versions = new LinkedHashMap<String, String>();
         for (int index = 0; index < paths.size(); index++) {
             if (results.get(index) instanceof HostQueryResult.TextResult(var hash)) {
-                versions.put(paths.get(index), Sha256.hashText(paths.get(index)) + " " + hash);
+                versions.put(paths.get(index), formatVersion(paths.get(index), hash));
             }
         }
         return versions;
+    }
+
+    private static String formatVersion(String path, String contentSha256) {
+        return Sha256.hashText(path) + " " + contentSha256;
     }
 }
