@@ -33,6 +33,8 @@ final class DynamicInventory {
     /** In a forecast, the hosts whose groups are not known, each with the value that decides. */
     private final Map<String, String> undecidedHosts = new LinkedHashMap<>();
 
+    private final List<GroupMembership> possibleMemberships = new ArrayList<>();
+
     DynamicInventory(Expansion expansion) {
         this.expansion = expansion;
     }
@@ -107,17 +109,31 @@ final class DynamicInventory {
                                 && earlier.groups().equals(groups));
     }
 
-    /** Notes in a forecast that a host may join any group. Without a known name, that holds for all hosts. */
-    void markUndecided(Optional<String> host, String subject) {
+    /** Notes in a forecast that a host may join groups. The names may be placeholders, and an unknown host stands for all hosts. */
+    void markUndecided(Optional<GroupMembership> guess, String subject) {
         expansion.hasEstimates = true;
-        host.filter(NAME.asMatchPredicate())
-                .ifPresentOrElse(
-                        name -> undecidedHosts.put(name, subject),
-                        () -> expansion
-                                .loaded
-                                .inventory()
-                                .hosts()
-                                .forEach(each -> undecidedHosts.put(each.name(), subject)));
+        var hosts = guess.map(GroupMembership::host)
+                .filter(NAME.asMatchPredicate())
+                .map(List::of)
+                .orElseGet(() -> expansion.loaded.inventory().hosts().stream()
+                        .map(InventoryHost::name)
+                        .toList());
+        for (var host : hosts) {
+            undecidedHosts.put(host, subject);
+            guess.ifPresent(member -> possibleMemberships.add(new GroupMembership(
+                    host, listKnownNames(member.groups()), listKnownNames(member.parents()), member.position())));
+        }
+    }
+
+    private static List<String> listKnownNames(List<String> names) {
+        return names.stream().filter(NAME.asMatchPredicate()).toList();
+    }
+
+    /** Returns the groups as they are if every undecided host joins the groups whose names are known. */
+    Inventory assumeAllJoin() {
+        var all = new ArrayList<>(memberships);
+        all.addAll(possibleMemberships);
+        return expansion.loaded.inventory().hosts().getFirst().origin().regroup(all, expansion::report);
     }
 
     /** Returns the unknown value that decides the groups of a host. */
@@ -184,7 +200,7 @@ final class DynamicInventory {
                     "add localhost to the inventory, with `ansible_connection: local`");
         }
         if (doubt.isPresent() && !member.groups().isEmpty()) {
-            markUndecided(Optional.of(member.host()), doubt.get());
+            markUndecided(Optional.of(member), doubt.get());
             memberships.add(new GroupMembership(member.host(), List.of(), List.of(), member.position()));
         } else {
             memberships.add(member);

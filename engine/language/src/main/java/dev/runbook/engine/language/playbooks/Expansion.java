@@ -141,11 +141,15 @@ final class Expansion {
         var mismatches = pattern.select(inventory).problems();
         if (dynamicInventory.findUncertainGroups().isEmpty()) {
             mismatches.forEach(problem -> problems.add(problem.asWarning()));
-        } else if (!mismatches.isEmpty()) {
-            // The forecast checks the play on every host that may join the missing group.
-            for (var host : HostPattern.all().selectHostsWithinLimit(inventory, loaded.limit())) {
+        } else {
+            // The forecast checks the play on every host that may join it. Any undecided host may join a missing group.
+            var possible = mismatches.isEmpty()
+                    ? pattern.selectHostsWithinLimit(dynamicInventory.assumeAllJoin(), loaded.limit())
+                    : HostPattern.all().selectHostsWithinLimit(inventory, loaded.limit());
+            for (var host : inventory.findHosts(
+                    Set.copyOf(possible.stream().map(InventoryHost::name).toList()))) {
                 var doubt = dynamicInventory.findDoubt(host.name());
-                if (doubt.isPresent()) {
+                if (doubt.isPresent() && (!mismatches.isEmpty() || !candidates.containsKey(host.name()))) {
                     candidates.put(host.name(), host);
                     getState(host).possibleExit = doubt;
                 }

@@ -379,8 +379,9 @@ final class ItemRun {
                         evaluated,
                         TaskResults.createPartial(
                                 Map.of("changed", expansion.dynamicInventory.isChangedBy(membership))));
-            case Outcome.Pause(var duration) -> {
-                writeMessage("pausing for " + duration.toSeconds() + " s");
+            case Outcome.Pause(var duration, var prompt) -> {
+                writeMessage("pausing for " + duration.toSeconds() + " s"
+                        + prompt.map(text -> ": " + text).orElse(""));
                 continueAfterStage(
                         duration,
                         () -> judge(
@@ -744,7 +745,7 @@ final class ItemRun {
         if (module.matches("group_by|add_host")) {
             expansion.dynamicInventory.markUndecided(
                     guess.orElse(null) instanceof Outcome.Membership(var member, var _)
-                            ? Optional.of(member.host())
+                            ? Optional.of(member)
                             : Optional.empty(),
                     subject);
         }

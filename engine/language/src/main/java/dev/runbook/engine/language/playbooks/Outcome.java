@@ -30,7 +30,7 @@ sealed interface Outcome {
     record Membership(GroupMembership member, Map<String, Object> variables) implements Outcome {}
 
     /** A wait on the controller. */
-    record Pause(Duration duration) implements Outcome {}
+    record Pause(Duration duration, Optional<String> prompt) implements Outcome {}
 
     /** A module that {@code check_mode} keeps from running. No keyword judges its result. */
     record Skipped(Map<String, Object> fields) implements Outcome {}

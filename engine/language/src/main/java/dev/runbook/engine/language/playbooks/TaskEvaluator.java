@@ -72,6 +72,11 @@ record TaskEvaluator(TaskScope scope) {
             if (scope.findFlag("check_mode").orElse(false)) {
                 outcome = applyCheckMode(outcome);
             }
+            var factOwner = findFactOwner(scope);
+            if (factOwner.isEmpty() && scope.findFlag("delegate_facts").orElse(false)) {
+                // This refuses an unknown delegate, whose variables would otherwise go to the task's own host.
+                var _ = findNamedDelegate(scope);
+            }
             return new Evaluation(
                     outcome,
                     // Setting variables needs no connection, so it does not add the delegate to the run.
@@ -84,7 +89,7 @@ record TaskEvaluator(TaskScope scope) {
                             .flatMap(value -> evaluateSeconds(scope, value, "delay"))
                             .orElse(DEFAULT_DELAY),
                     !scope.findFlag("check_mode").orElse(true),
-                    findFactOwner(scope));
+                    factOwner);
         } catch (IllegalArgumentException e) {
             throw Refusals.create("invalid-value", String.valueOf(e.getMessage()), "")
                     .at(task.getCall().key().position());

@@ -77,6 +77,42 @@ class PlaybookExpansionTest {
                 .contains(cause);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {group_by: {key: later}, when: ran.rc == 0}           | a, b
+            {add_host: {name: c, groups: later}, when: ran.rc == 0} | b, c
+            {add_host: {name: '{{ ran.stdout }}', groups: later}} | a, b, c
+            {group_by: {key: other}, when: ran.rc == 0}           | b
+            """)
+    void forecastsPlayForHostsThatMayJoinGroupWithMembers(String grouping, String hosts) throws Exception {
+        inventory =
+                "all: {hosts: {a: {}, c: {}}, children: {later: {hosts: {b: {}}}}, vars: {ansible_connection: local}}";
+
+        var forecast = expand(PLAY + "    - {command: echo, register: ran}\n    - " + grouping
+                + "\n- {hosts: later, gather_facts: false, tasks: [{command: echo}]}");
+
+        assertThat(problems).isEmpty();
+        assertThat(forecast.steps().getLast().hosts().text().split(",", -1))
+                .containsExactlyInAnyOrder(hosts.split(", ", -1));
+    }
+
+    @Test
+    void ordersPatternWithOnlyExclusionsLikeAll() throws Exception {
+        inventory =
+                "all: {children: {outer: {children: {inner: {hosts: {a: {}}}}}, flat: {hosts: {b: {}, c: {}}}}, vars: {ansible_connection: local}}";
+
+        expand("- {hosts: '!c', gather_facts: false, tasks: [{assert: {that: ansible_play_hosts | join == 'ba'}}]}");
+
+        assertThat(problems).filteredOn(Problem::isError).isEmpty();
+    }
+
+    @Test
+    void refusesFactsForUnknownDelegate() throws Exception {
+        expand(PLAY + "    - {set_fact: {x: 1}, delegate_to: other, delegate_facts: true}");
+
+        assertThat(problems).extracting(Problem::code).containsExactly("unknown-host");
+    }
+
     @Test
     void refusesMissingFieldOfLoopResult() throws Exception {
         expand(PLAY + """

@@ -75,14 +75,19 @@ public record HostPattern(String text, List<HostPatternTerm> terms) {
     /** Sorts matching hosts as a play does: by the terms of the pattern, and then by the order within each group. */
     public List<InventoryHost> sortByTerms(List<InventoryHost> hosts, Inventory inventory) {
         var ranks = new HashMap<String, Integer>();
-        for (var term : terms) {
-            if (term.operator() == HostPatternTerm.SetOperator.ADD) {
-                term.selectHosts(inventory).forEach(name -> ranks.putIfAbsent(name, ranks.size()));
-            }
+        for (var term : listUnions()) {
+            term.selectHosts(inventory).forEach(name -> ranks.putIfAbsent(name, ranks.size()));
         }
         return hosts.stream()
                 .sorted(Comparator.comparingInt(host -> ranks.getOrDefault(host.name(), 0)))
                 .toList();
+    }
+
+    private List<HostPatternTerm> listUnions() {
+        var unions = terms.stream()
+                .filter(term -> term.operator() == HostPatternTerm.SetOperator.ADD)
+                .toList();
+        return unions.isEmpty() ? all().terms() : unions;
     }
 
     /** Selects the matching hosts. As in Ansible, unions are applied first, then intersections, then exclusions. */
@@ -90,10 +95,7 @@ public record HostPattern(String text, List<HostPatternTerm> terms) {
         List<Problem> problems = new ArrayList<>();
         terms.forEach(term -> term.findUnknownHostProblem(inventory).ifPresent(problems::add));
         Set<String> selected = new HashSet<>();
-        var unions = terms.stream()
-                .filter(term -> term.operator() == HostPatternTerm.SetOperator.ADD)
-                .toList();
-        (unions.isEmpty() ? all().terms() : unions).forEach(term -> selected.addAll(term.selectHosts(inventory)));
+        listUnions().forEach(term -> selected.addAll(term.selectHosts(inventory)));
         for (var term : terms) {
             switch (term.operator()) {
                 case ADD -> {}
