@@ -4,14 +4,15 @@ ARG MACHINE
 FROM ${MACHINE}
 RUN apt-get update -q \
  && DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends -o Dpkg::Options::=--force-unsafe-io \
-    apt-utils createrepo-c dnf python3-apt rpm \
+    apt-utils createrepo-c cron dnf gpg locales python3-apt rpm \
+ && systemctl mask cron \
  && mkdir -p /srv/apt/partial /opt/ansible \
  && apt-get install -q -y --download-only -o Dir::Cache::archives=/srv/apt etcd-client etcd-server haproxy \
  && cd /opt/ansible \
  && apt-get download -q ansible ansible-core \
  && dpkg-deb --fsys-tarfile ansible-core_*.deb | tar -x --strip-components=5 ./usr/lib/python3/dist-packages/ansible \
  && dpkg-deb --fsys-tarfile ansible_*.deb \
-    | tar -x --occurrence --strip-components=5 ./usr/lib/python3/dist-packages/ansible_collections/ansible/posix/plugins/modules/sysctl.py \
+    | tar -x --strip-components=5 --wildcards '*/ansible/posix/plugins/module*' '*/community/general/plugins/module*' \
  && cd /srv/apt \
  && rm -rf partial lock /opt/ansible/*.deb /var/lib/apt/lists/* /var/cache/apt/archives/*.deb /etc/apt/sources.list.d/* \
  && apt-ftparchive packages . >Packages \

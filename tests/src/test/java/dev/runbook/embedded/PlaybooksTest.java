@@ -420,7 +420,7 @@ class PlaybooksTest extends LocalShellsTestBase {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            {mount: {path: /mnt, state: mounted}}                    | mount
+            {parted: {device: /dev/sdb}}                             | parted
             {file: {path: DIR/x, state: touch}, check_mode: true}    | check_mode
             {add_host: {name: b, ansible_host: 192.0.2.1}}           | ansible_host
             {group_by: {key: ../other}}                              | name of a host or a group

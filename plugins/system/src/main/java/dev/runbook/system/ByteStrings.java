@@ -31,6 +31,10 @@ final class ByteStrings {
         return line.endsWith("\n") ? line : line + "\n";
     }
 
+    static String appendLine(String content, String line) {
+        return (content.isEmpty() ? "" : terminate(content)) + line + "\n";
+    }
+
     static String stripLineEnd(String line) {
         int end = line.length();
         while (end > 0 && (line.charAt(end - 1) == '\n' || line.charAt(end - 1) == '\r')) {

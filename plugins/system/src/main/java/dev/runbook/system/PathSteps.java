@@ -91,6 +91,14 @@ final class PathSteps {
         var _ = PathResolution.normalizeAbsolutePath(field, path);
     }
 
+    /** Throws an IllegalArgumentException if the value of a parameter has a control character. */
+    static void requireSingleLine(String field, String value) {
+        if (!value.matches("\\P{Cntrl}*")) {
+            throw new IllegalArgumentException(
+                    "`" + field + "` must not contain line breaks or other control characters");
+        }
+    }
+
     /** Returns whether the way a path ends allows only a directory. */
     static boolean namesDirectory(String path) {
         return path.endsWith("/") || path.endsWith("/.") || path.endsWith("/..");

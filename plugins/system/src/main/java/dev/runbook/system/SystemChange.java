@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The goal of a {@code package}, {@code sysctl}, {@code user} or {@code group} step. The host compares the goal with its
+ * The goal of a step such as {@code package}, {@code sysctl} or {@code mount}. The host compares the goal with its
  * state, once for the plan and again before it acts. The entry points are in {@code change.sh}.
  *
  * @param options the values that the shell functions read as {@code system_opt_NAME}
@@ -33,6 +33,12 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
             "enablement.sh",
             "accounts.sh",
             "sysctl.sh",
+            "settings.sh",
+            "modules.sh",
+            "mounts.sh",
+            "apt-keys.sh",
+            "locales.sh",
+            "tempfiles.sh",
             "packages.sh",
             "apt.sh",
             "dnf.sh");
@@ -41,7 +47,14 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
         PACKAGE,
         SYSCTL,
         USER,
-        GROUP
+        GROUP,
+        MODULE,
+        SELECTION,
+        KEY,
+        MOUNT,
+        HOSTNAME,
+        LOCALE,
+        TEMPFILE
     }
 
     SystemChange {
@@ -93,6 +106,14 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
             case PACKAGE -> List.of("/var/lib/dpkg/status", "/var/lib/rpm");
             case SYSCTL -> List.of(getOption("file"));
             case USER, GROUP -> List.of("/etc/passwd", "/etc/group");
+            case MODULE -> List.of("/etc/modules-load.d", "/etc/modprobe.d");
+            case SELECTION -> List.of("/var/lib/dpkg/status");
+            case KEY -> List.of(options.getOrDefault("keyring", "/etc/apt/trusted.gpg.d"));
+            // The mount point may be read-only, which does not prevent a remount.
+            case MOUNT -> List.of(getOption("fstab"));
+            case TEMPFILE -> List.of(getOption("name"));
+            case HOSTNAME -> List.of("/etc/hostname");
+            case LOCALE -> List.of("/etc/locale.gen");
         };
     }
 
@@ -108,7 +129,7 @@ record SystemChange(Kind kind, String description, Map<String, String> options) 
                             ? nameAndVersion[1]
                             : host.state().getOrDefault(key, "present");
                 case SYSCTL -> "=" + getOption("value");
-                case USER, GROUP -> "present";
+                case USER, GROUP, MODULE, SELECTION, KEY, MOUNT, HOSTNAME, LOCALE, TEMPFILE -> getOption("state");
             };
             goal.put(key, getOption("state").equals("absent") ? "" : value);
         }

@@ -29,7 +29,7 @@ sealed interface SystemChangeAction extends PluginAction {
 
     @Override
     default boolean requiresRoot() {
-        return true;
+        return change().kind() != SystemChange.Kind.TEMPFILE;
     }
 
     @Override

@@ -1,16 +1,20 @@
 package dev.runbook.system;
 
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.FilePlanner;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +35,20 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
     /** Returns whether a change to the given path can give the step work that it did not have before the run. */
     abstract boolean isAffectedBy(P parameters, String path);
 
+    /** Returns the changes to files that precede the {@link SystemChange}. */
+    List<PathAction> listChangesBefore(P parameters) {
+        return List.of();
+    }
+
+    /** Returns the changes to files that follow the {@link SystemChange}. */
+    List<PathAction> listChangesAfter(P parameters) {
+        return List.of();
+    }
+
+    boolean changesOnlyFiles(P parameters) {
+        return false;
+    }
+
     Optional<SecretText> findPassword(P parameters) {
         return Optional.empty();
     }
@@ -45,12 +63,44 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
 
     @Override
     public List<FactRequest> listFactRequests(P parameters, String host, Facts facts) {
-        return List.of(
-                new FactRequest.QueryRequest(new SystemChange.DifferenceQuery(toChange(parameters, host, facts))));
+        var requests = new ArrayList<>(FilePlanner.listFactRequests(listChangesBefore(parameters)));
+        requests.addAll(FilePlanner.listFactRequests(listChangesAfter(parameters)));
+        if (!changesOnlyFiles(parameters)) {
+            requests.add(
+                    new FactRequest.QueryRequest(new SystemChange.DifferenceQuery(toChange(parameters, host, facts))));
+        }
+        return requests;
     }
 
     @Override
     public StepPlan plan(P parameters, StepContext context) {
+        var before = listChangesBefore(parameters);
+        var after = listChangesAfter(parameters);
+        var planned = changesOnlyFiles(parameters)
+                ? StepPlan.PlannedActions.noOp("no change is needed")
+                : planChange(parameters, context);
+        if (!(planned instanceof StepPlan.PlannedActions change) || (before.isEmpty() && after.isEmpty())) {
+            return planned;
+        }
+        var actions = new ArrayList<Action>(before);
+        actions.addAll(change.actions());
+        actions.addAll(after);
+        var combined = FilePlanner.plan(actions, context);
+        if (!(combined instanceof StepPlan.PlannedActions all)
+                || change.actions().isEmpty()) {
+            return combined;
+        }
+        var notes = new ArrayList<>(change.notes());
+        notes.addAll(all.notes());
+        return StepPlan.PlannedActions.builder()
+                .actions(all.actions())
+                .diffs(all.diffs())
+                .notes(notes)
+                .warnings(change.warnings())
+                .build();
+    }
+
+    private StepPlan planChange(P parameters, StepContext context) {
         var change = toChange(parameters, context.host(), context.facts());
         var result = context.findResult(new SystemChange.DifferenceQuery(change))
                 .orElseGet(HostQueryResult.NotFoundResult::new);

@@ -22,6 +22,7 @@ system_undo_earlier() { # run earlier-number kind record option...
     fi
     system_begin_snapshot "$(cat "$system_earlier/1/scope")"
     [ "$system_kind" != sysctl ] || system_sysctl_record "$system_snapshot/kernel-before"
+    system_record_setting before
     (
         system_revert_record=$system_record system_record=$system_record/earlier system_snapshot=''
         : >>"$system_record/notes"
@@ -29,6 +30,7 @@ system_undo_earlier() { # run earlier-number kind record option...
         "system_${system_kind}_undo"
     )
     [ "$system_kind" != sysctl ] || system_sysctl_record "$system_snapshot/kernel-after"
+    system_record_setting after
     system_end_snapshot
     : >"$system_record/done"
     system_notes=$(awk '!seen[$0]++' "$system_record/earlier/notes" | paste -s -d ' ')
@@ -69,6 +71,7 @@ system_undo_check() { # run kind record option...
         system_check_dependencies
     fi
     system_check_moved_paths
+    system_check_setting
     for system_number in $(system_list_snapshots); do
         set -- "$system_record/$system_number"
         system_list_taken_ids "$1" | while read -r system_file system_name system_id system_other_name _; do

@@ -71,6 +71,19 @@ system_edit_entry() { # command...
     rm -f -- "$system_record/unedited" "$system_record/edited"
 }
 
+# Like system_edit_entry, for a path. A missing file is created.
+system_edit_file() { # path command...
+    rb_require_target "$1"
+    shift
+    system_create_missing_file
+    system_edit_entry "$@"
+}
+
+# A new file starts in its directory, from which it inherits the group, the default ACL and the SELinux label.
+system_create_missing_file() {
+    rb_exists "$rb_leaf" || (umask 022 && dd if=/dev/null of="$rb_leaf" conv=excl status=none)
+}
+
 system_retain_copy() {
     system_copy_file "$system_record/edited"
     system_location=$(rb_retain_path "$(realpath -- "$system_record")/edited")

@@ -140,8 +140,7 @@ system_sysctl_apply() {
     fi
     [ -z "$system_is_saved" ] || return 0
     rb_enter_recorded_parent "$system_file" || rb_fail "another process has just replaced the directory of $system_file"
-    # A new file starts in its directory, from which it inherits the group, the default ACL and the SELinux label.
-    rb_exists "$rb_leaf" || (umask 022 && dd if=/dev/null of="$rb_leaf" conv=excl status=none)
+    system_create_missing_file
     system_edit_entry system_sysctl_filter edit
 }
 

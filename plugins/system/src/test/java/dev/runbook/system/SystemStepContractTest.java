@@ -76,6 +76,25 @@ class SystemStepContractTest {
         createContract(steps).withSecret("token", "tiger-lily").verify();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "- ini-file: {path: $DIR/app.conf, section: a, option: b, value: '{{ inputs.token }}', mode: '0600'}",
+                "- pam-limits: {dest: $DIR/app.conf, domain: '*', limit_type: soft, limit_item: nofile, value: 10}",
+                "- authorized-key: {path: $DIR/ssh/keys, user: root, key: ssh-rsa AAAA}"
+            })
+    void editsConfiguration(String steps) throws Exception {
+        createContract(steps).withSecret("token", "tiger-lily").verify();
+    }
+
+    @Test
+    void createsPrivatePath() throws Exception {
+        createContract("- private-path: {path: $DIR/new}")
+                .changing(Change.EVERY_RUN)
+                .withoutComparingSimulation()
+                .verify();
+    }
+
     @Test
     void copiesFileFromNamedHost() throws Exception {
         createContract("- copy: {src_host: host, src: $DIR/app.tmpl, dest: $DIR/app.conf}")

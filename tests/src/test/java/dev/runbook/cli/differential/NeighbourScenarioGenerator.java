@@ -135,7 +135,23 @@ final class NeighbourScenarioGenerator {
         } else if (choice < 34) {
             var edit =
                     chance(70) ? Step.of("lineinfile", "line", "a line") : Step.of("blockinfile", "block", "a block");
-            return addAttributes(edit.with("path", write(file)).with("create", true));
+            var path = write(file);
+            var step = addAttributes(edit.with("path", path).with("create", true));
+            return switch (choice) {
+                case 20 -> Step.of("ini-file", "path", path).with("option", "a").with("value", "b");
+                case 21 ->
+                    Step.of("pam-limits", "dest", path)
+                            .with("domain", "member")
+                            .with("limit_type", "soft")
+                            .with("limit_item", "nofile")
+                            .with("value", "10");
+                case 22 ->
+                    Step.of("authorized-key", "path", path)
+                            .with("user", "member")
+                            .with("key", "ssh-rsa AAAA")
+                            .with("manage_dir", false);
+                default -> step;
+            };
         } else if (choice < 46 && existing.isPresent()) {
             return addOwner(file(existing.get(), "file"), 80).with("mode", pick("0644", "0600", "0640"));
         } else if (choice < 51) {

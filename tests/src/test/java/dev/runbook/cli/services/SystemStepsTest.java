@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests {@code package}, {@code sysctl}, {@code user} and {@code group} with real apt and dnf. A rollback is compared
+ * Tests {@code package}, {@code sysctl}, {@code user}, {@code group} and the other host settings with real apt and dnf. A rollback is compared
  * with the whole host before the run, and a successful run with the host after the Ansible module has run.
  */
 @Tag("fleet")
@@ -39,11 +40,13 @@ class SystemStepsTest {
     void startHost(@TempDir Path directory) throws IOException {
         var fleet = TestCluster.startBareHosts(1);
         host = new SystemdHost(fleet, fleet.nodes().getFirst(), directory);
-        try (var fixture = Objects.requireNonNull(getClass().getResourceAsStream("system-fixture.sh"))) {
-            host.exec("cat >/root/fixture <<'END'\n" + new String(fixture.readAllBytes(), StandardCharsets.UTF_8)
-                    + "END");
+        for (var name : List.of("system-fixture.sh", "settings-fixture.sh")) {
+            try (var fixture = Objects.requireNonNull(getClass().getResourceAsStream(name))) {
+                host.exec("cat >>/root/fixture <<'END'\n" + new String(fixture.readAllBytes(), StandardCharsets.UTF_8)
+                        + "END");
+            }
         }
-        run("prepare");
+        run("prepare; prepare_settings");
     }
 
     @AfterAll
@@ -325,6 +328,183 @@ class SystemStepsTest {
         host.createContract(step, withFixture("reset"), withFixture("describe | md5sum"))
                 .withSecret("hash", "$6$tiger$lily")
                 .verify();
+    }
+
+    @Test
+    void addsSettingsLikeAnsible() throws Exception {
+        assertSettingsMatchAnsible(
+                "modprobe base; mkdir /mnt/source /mnt/old; mount -t tmpfs -o size=1m old /mnt/old; echo '@daily old' | crontab -",
+                """
+    [{"community.general.modprobe": {"name": "filter", "params": "a=1 b=2", "persistent": "present"}},
+     {"community.general.modprobe": {"name": "fixed"}},
+     {"dpkg_selections": {"name": "sed", "selection": "hold"}},
+     {"ansible.posix.mount": {"path": "/mnt/a b/c", "src": "new", "fstype": "tmpfs", "opts": "mode=750", "state": "mounted"}},
+     {"ansible.posix.mount": {"path": "/mnt/old", "src": "old", "fstype": "tmpfs", "opts": "noexec,size=2m", "state": "mounted"}},
+     {"ansible.posix.mount": {"path": "/mnt/bound", "src": "/mnt/source", "fstype": "none", "opts": "bind,ro", "state": "mounted"}},
+     {"cron": {"name": "backup", "job": "true", "hour": 2, "user": "ops"}},
+     {"cron": {"name": "PATH", "value": "/bin", "env": true}},
+     {"hostname": {"name": "renamed.example"}},
+     {"community.general.locale_gen": {"name": "en_GB"}}]""");
+    }
+
+    @Test
+    void removesSettingsLikeAnsible() throws Exception {
+        assertSettingsMatchAnsible("""
+    modprobe filter a=1; echo filter >/etc/modules-load.d/site.conf; echo options filter a=1 >/etc/modprobe.d/site.conf
+    mkdir /mnt/source /mnt/bound /mnt/old; mount -t tmpfs -o size=1m,nosuid old /mnt/old; mount -o bind,ro /mnt/source /mnt/bound
+    echo /swap none swap sw 0 0 >/etc/fstab; printf '#Ansible: backup\\n@daily true\\n' | crontab -""", """
+    [{"ansible.posix.mount": {"path": "/mnt/old", "state": "unmounted"}},
+     {"ansible.posix.mount": {"path": "/mnt/bound", "state": "unmounted"}},
+     {"community.general.modprobe": {"name": "filter", "state": "absent", "persistent": "absent"}},
+     {"ansible.posix.mount": {"name": "none", "fstype": "swap", "state": "absent"}},
+     {"cron": {"name": "backup", "state": "absent"}}]""");
+    }
+
+    /** The properties {@code seed} and {@code rounds} select the tasks. */
+    @Test
+    void editsConfigurationLikeAnsible() throws Exception {
+        var edits = new ConfigurationEdits(Long.getLong("seed", 1), Integer.getInteger("rounds", 5));
+        describeAfterAnsible(edits.setup(), edits.tasksAsJson());
+        applyTasks(edits.tasksAsJson(), Ending.SUCCEEDED);
+        assertSettings("expected");
+    }
+
+    @Test
+    void suppliesPathsAndFactsThatDependOnEarlierTasks() throws Exception {
+        run("reset_settings");
+        applyTasks("""
+    - user: {name: app, group: mail}
+    - ansible.posix.authorized_key: {user: app, key: ssh-rsa AAAA one}
+    - {tempfile: {path: /mnt, state: '{{ item }}', suffix: .x}, loop: [directory, file], register: made}
+    - hostname: {name: renamed.example}
+    - copy: {dest: '{{ made.results[0].path }}/name', content: '{{ ansible_hostname }}'}
+    """, Ending.SUCCEEDED);
+        assertThat(
+                        run("find /home/app/.ssh /mnt/ansible.*.x -printf '%y %m %u:%g\\n' | sort; cat /home/app/.ssh/authorized_keys /mnt/*/name")
+                                .lines())
+                .containsExactly(
+                        "d 700 app:mail",
+                        "d 700 root:root",
+                        "f 600 app:mail",
+                        "f 600 root:root",
+                        "f 644 root:root",
+                        "ssh-rsa AAAA one",
+                        "renamed");
+    }
+
+    /** Ansible's module needs apt-key, which Debian 13 lacks, so gpg reads the result. */
+    @Test
+    void addsAndRemovesAptKeys() throws Exception {
+        var first = run(
+                "reset_settings; cp /root/first.asc /mnt/ring.asc; describe_settings >/root/original; list_keys /root/first.asc");
+        var second = run("list_keys /root/second.asc");
+        var tasks = """
+    - apt_key: {url: 'file:///root/first.asc'}
+    - apt_key: {file: /root/second.asc, keyring: /mnt/ring.asc}
+    - apt_key: {id: '0x%s', keyring: /mnt/ring.asc, state: absent}
+    """.formatted(first);
+        var applied = applyTasks(tasks, Ending.SUCCEEDED);
+        assertThat(run("list_keys /etc/apt/trusted.gpg.d/runbook.gpg; list_keys /mnt/ring.asc")
+                        .lines())
+                .containsExactly(first, second);
+        assertThat(applyTasks(tasks, Ending.SUCCEEDED).plannedActions()).isZero();
+        revert(applied);
+        assertSettings("original");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+    modprobe: {name: missing} | : | has no module
+    modprobe: {name: fixed, state: absent} | : | built into
+    dpkg_selections: {name: missing, selection: hold} | : | does not know
+    locale_gen: {name: xx_XX} | : | no definition
+    apt_key: {file: /root/first.asc, id: ABCDABCD} | : | no valid key
+    mount: {path: /mnt/a, state: unmounted} | mount -m -t tmpfs a /mnt/a; touch /mnt/a/data | only in memory
+    mount: {path: /mnt/a, src: /srv, fstype: none, opts: bind, state: mounted} | mount -m -t tmpfs a /mnt/a | already mounted
+    mount: {path: /mnt/ops/a, src: a, fstype: tmpfs, state: mounted} | : | could replace
+    private-path: {path: /mnt/ops, state: directory} | : | already exists
+    tempfile: {path: /mnt/ops/link} | : | is not followed
+    apt_key: {file: /root/first.asc, keyring: /mnt/ops/link/a.gpg} | : | is not followed
+    """)
+    void refusesImpossibleOrRedirectedSetting(String task, String setup, String message) throws Exception {
+        run("reset_settings; install -d -o ops /mnt/ops; ln -s /etc/cron.d /mnt/ops/link; chown -h ops /mnt/ops/link; "
+                + setup);
+        assertThat(applyTasks("- " + task, Ending.REFUSED).details()).contains(message);
+    }
+
+    @Test
+    void keepsSettingsAndDataOfOthers() throws Exception {
+        run("reset_settings");
+        var result = apply(
+                """
+    - mount: {path: /mnt/a, src: a, fstype: tmpfs, state: ephemeral}
+    - mount: {path: /mnt/a, opts: noexec, state: remounted}
+    - copy: {dest: /mnt/a/own, content: own}
+    - modprobe: {name: base}
+    - dpkg-selections: {name: sed, selection: hold}
+    """ + RUN_STOPS,
+                Ending.ROLLED_BACK,
+                Recovery.rollBackAfter(
+                        "touch /mnt/a/data /sys/module/base/busy; echo sed deinstall | dpkg --set-selections"),
+                Recovery.rollBackAfter("mv /mnt/a/data /mnt"));
+        assertThat(result.details()).contains("sed was changed after the step", "base stays loaded", "only in memory");
+        assertThat(run("ls /mnt; dpkg --get-selections sed; reset_settings")).matches("data\nsed\\s+deinstall");
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "- modprobe: {name: filter, persistent: present}",
+                "- dpkg-selections: {name: sed, selection: hold}",
+                "- apt-key: {file: /root/first.asc}",
+                "- mount: {path: /mnt/a, src: a, fstype: tmpfs, state: mounted}",
+                "- cron: {name: backup, job: 'true'}",
+                "- hostname: {name: renamed}",
+                "- locale-gen: {name: en_GB}"
+            })
+    void settingPassesTheStepContract(String step) throws Exception {
+        host.createContract(step, withFixture("reset_settings"), withFixture("describe_settings | md5sum"))
+                .verify();
+    }
+
+    /** Checks a run, a second run, a revert, and the revert of that revert. The tasks are a JSON array. */
+    private void assertSettingsMatchAnsible(String setup, String tasks) throws Exception {
+        describeAfterAnsible(setup, tasks);
+        var applied = applyTasks(tasks, Ending.SUCCEEDED);
+        assertSettings("expected");
+        assertThat(applyTasks(tasks, Ending.SUCCEEDED).plannedActions())
+                .as("actions of a second run")
+                .isZero();
+        var reverted = revert(applied);
+        assertSettings("original");
+        revert(reverted);
+        assertSettings("expected");
+    }
+
+    /** Writes the descriptions {@code expected} and {@code original}, and leaves the host in the original state. */
+    private void describeAfterAnsible(String setup, String tasks) {
+        run("cat >/root/tasks <<'END'\n" + tasks + "\nEND");
+        run("reset_settings; " + setup + "; run_modules; describe_settings >/root/expected");
+        run("reset_settings; " + setup + "; describe_settings >/root/original");
+    }
+
+    private void assertSettings(String description) {
+        assertThat(run("describe_settings | diff -a /root/" + description + " - || :"))
+                .as("%s (<) and actual (>)", description)
+                .isEmpty();
+    }
+
+    private static SystemdHost.Result revert(SystemdHost.Result run) throws Exception {
+        var result = run.revert().call();
+        assertThat(result.ending()).as(result.details()).isEqualTo(Ending.SUCCEEDED);
+        return result;
+    }
+
+    private SystemdHost.Result applyTasks(String tasks, Ending expected) throws Exception {
+        var result = host.applyPlaybook(tasks.indent(2));
+        assertThat(result.ending()).as(result.details()).isEqualTo(expected);
+        return result;
     }
 
     private void assertRollbackRestoresHost(String setup, String steps) throws Exception {

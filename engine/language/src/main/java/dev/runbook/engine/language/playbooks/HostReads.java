@@ -118,6 +118,27 @@ final class HostReads {
         throw new JinjaException(JinjaException.Kind.UNDEFINED, "the home directory of " + user + " is undefined");
     }
 
+    /** The ID of a user's primary group, and the home directory. */
+    record Account(String group, String home) {}
+
+    /** Returns an account as the earlier tasks leave it. They may create or change it, so they must run first. */
+    Account getAccount(InventoryHost host, String user) {
+        if (expansion.writer.hasPendingChanges()) {
+            throw MissingValueException.pending("the account of " + user);
+        }
+        var entry = read(host, createQuery("getent passwd -- \"$0\" | cut -d : -f 4,6", user));
+        var fields = entry.map(CommandResult::stdout).orElse("").strip().split(":", 2);
+        if (fields.length == 2) {
+            return new Account(fields[0], fields[1]);
+        }
+        if (!expansion.stages.isUpToDate()) {
+            throw MissingValueException.unknown("the account of " + user);
+        }
+        throw new JinjaException(
+                JinjaException.Kind.UNDEFINED,
+                entry.isPresent() ? "user " + user + " does not exist" : "cannot look up user " + user);
+    }
+
     /** Returns where a copy has put a file, given a destination that may be a directory. */
     String getWrittenPath(InventoryHost host, String destination, String fileName) {
         var prefix = destination.endsWith("/") ? destination : destination + "/";
@@ -132,17 +153,21 @@ final class HostReads {
 
     /** Returns the lines that a read-only script prints. It runs once for each host and value of {@code $0}. */
     private List<String> query(InventoryHost host, String script, String argument) {
-        var action = new RunCommandAction(
-                        List.of("sh", "-c", script, argument),
-                        Optional.empty(),
-                        Duration.ofSeconds(30),
-                        new CommandSideEffect.NoSideEffect())
-                .withOptions(CommandOptions.of(Map.of(), List.of(0)));
+        var action = createQuery(script, argument);
         return answers.computeIfAbsent(
                 new Query(host.name(), action),
                 _ -> read(host, action)
                         .map(result -> result.stdout().lines().toList())
                         .orElse(List.of()));
+    }
+
+    private static RunCommandAction createQuery(String script, String argument) {
+        return new RunCommandAction(
+                        List.of("sh", "-c", script, argument),
+                        Optional.empty(),
+                        Duration.ofSeconds(30),
+                        new CommandSideEffect.NoSideEffect())
+                .withOptions(CommandOptions.of(Map.of(), List.of(0)));
     }
 
     /** Runs a command outside the stages. Returns empty if the host is simulated or the command does not succeed. */

@@ -304,6 +304,21 @@ final class PlayRun {
         return new TaskScope(expansion, play, task, host, Map.of());
     }
 
+    /** Ansible's {@code hostname} updates the names among the facts. The other facts, such as the time, stay. */
+    private void refreshNames(Task task, Map<HostState, InventoryHost> targets) {
+        var gathering = expansion.reads.requestFacts(
+                targets.values().stream().distinct().toList(), task.createBoundary("changes the host name"));
+        targets.forEach((state, target) -> {
+            var earlier = state.facts;
+            state.facts = Optional.of(() -> {
+                var facts = new HashMap<>(gathering.getFacts(target));
+                facts.keySet().retainAll(List.of("hostname", "nodename", "fqdn", "domain"));
+                earlier.ifPresent(others -> others.get().forEach(facts::putIfAbsent));
+                return facts;
+            });
+        });
+    }
+
     private void requestFacts(List<HostState> hosts) {
         var sources = new LinkedHashMap<HostState, InventoryHost>();
         for (var state : hosts) {
@@ -693,13 +708,20 @@ final class PlayRun {
 
     private void runSetup(Task task, List<TaskRun> runs, boolean runsOnce) {
         var sources = new LinkedHashMap<HostState, InventoryHost>();
+        var renamed = new LinkedHashMap<HostState, InventoryHost>();
         for (var run : runs) {
             for (var item : run.items) {
+                if (item.findOutcome().isPresent() && task.getModule().equals("hostname")) {
+                    renamed.put(item.getFactOwner(run.state), item.getTarget());
+                }
                 if (item.findOutcome().orElse(null) instanceof Outcome.Setup) {
                     (runsOnce ? play.batch : List.of(run.state))
                             .forEach(host -> sources.put(item.getFactOwner(host), item.getTarget()));
                 }
             }
+        }
+        if (!renamed.isEmpty()) {
+            refreshNames(task, renamed);
         }
         if (sources.isEmpty()) {
             return;

@@ -45,6 +45,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
     /** Creates a step from arguments that already have the names of its parameters. */
     <P extends Record> Outcome bindParameters(StepType<P> type, String module) {
         adaptPaths();
+        new ComputedPaths(scope, arguments).add(module);
         var values = new HashMap<String, Object>();
         var fields = ParameterSchemaFactory.ofRecord(type.parameters()).fields();
         var unknown = new LinkedHashSet<>(arguments.values().keySet());
@@ -108,7 +109,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                 || !(values.getOrDefault("dest", values.get("path")) instanceof String path)) {
             return Map.of();
         }
-        if (module.equals("file")) {
+        if (module.matches("file|tempfile|ini_file")) {
             return Map.of(String.valueOf(values.get("state")).matches("touch|link|hard") ? "dest" : "path", () -> path);
         }
         if (module.equals("unarchive") || (module.equals("copy") && values.containsKey("content"))) {

@@ -155,10 +155,10 @@ class PlaybookExpansionTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
-            mount        ; {mount: {path: '{{ ran.stdout }}'}}
-            mount        ; {mount: {path: /}, when: ran.rc == 1}
-            mount        ; {mount: {path: '{{ item }}'}, loop: '{{ ran.stdout_lines }}'}
-            mount        ; {block: [command: echo], rescue: [mount: {path: /}]}
+            parted       ; {parted: {path: '{{ ran.stdout }}'}}
+            parted       ; {parted: {path: /}, when: ran.rc == 1}
+            parted       ; {parted: {path: '{{ item }}'}, loop: '{{ ran.stdout_lines }}'}
+            parted       ; {block: [command: echo], rescue: [parted: {path: /}]}
             colour       ; {copy: {content: '{{ ran.stdout }}', dest: /x, colour: red}}
             wordwrap     ; {set_fact: {x: '{{ ran.stdout | wordwrap(1) }}'}}
             wordwrap     ; {command: echo, when: ran.stdout | wordwrap(1)}

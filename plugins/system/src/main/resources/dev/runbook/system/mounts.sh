@@ -1,0 +1,155 @@
+# shellcheck shell=sh disable=SC2154 # variables are shared with the engine and the other files of this script
+# Mounts, remounts and unmounts a file system. MountStep.java edits fstab afterwards, so that options which the kernel
+# rejects never reach that file.
+
+# Sets system_target to the mount point without links. mount(8) takes a name, so no other user may control that name.
+system_mount_find_target() {
+    system_target=/
+    [ "$system_opt_name" != / ] || return 0
+    if rb_enter_target "$system_opt_name"; then system_target=$rb_path; else system_target=$rb_path$rb_unwalked; fi
+    if rb_is_replaceable "$rb_path" || { rb_is_shared_directory . && ! rb_is_trusted_user "$(rb_print_leaf_owner)"; }; then
+        rb_refuse "another user could replace the mount point $system_target. Use a path whose parent directories only root can change"
+    fi
+    cd /
+}
+
+# Prints "source type options" for each mount at the target, with the escapes of proc_pid_mountinfo(5). If an earlier mount
+# shows the same directory, the type is "bind", and the source is the path in that mount.
+system_mount_read() {
+    system_mount_find_target
+    TARGET=$(printf '%s\n' "$system_target" | sed 's/\\/\\134/g; s/ /\\040/g') awk '
+        { device[NR] = $3; root[NR] = $4 == "/" ? "" : $4; target[NR] = $5 == "/" ? "" : $5 }
+        $5 == ENVIRON["TARGET"] {
+            for (i = 1; i < NR; i++) {
+                if ($(NF - 2) == "btrfs" || device[i] != $3 || index(root[NR] "/", root[i] "/") != 1) continue
+                source = target[i] substr(root[NR], length(root[i]) + 1)
+                print source == "" ? "/" : source, "bind", $6
+                next
+            }
+            print $(NF - 1), $(NF - 2) ($4 == "/" ? "" : ":" $4), $6 substr($NF, 3)
+        }' /proc/self/mountinfo
+}
+
+# Sets system_source, system_type and system_options from the topmost mount.
+system_mount_parse() { # state
+    read -r system_source system_type system_options <<END
+$(printf '%s\n' "$1" | tail -n 1)
+END
+    system_source=$(printf %b "$(printf '%s\n' "$system_source" | sed 's/\\/\\0/g')")
+}
+
+system_mount_require_no_data_in_memory() { # advice
+    case $system_type in tmpfs | ramfs) ;; *) return 0 ;; esac
+    [ -z "$(find "$system_target" -mindepth 1 -print -quit)" ] ||
+        rb_refuse "unmounting $system_target would lose files that exist only in memory. Move or delete those files, $1"
+}
+
+system_mount_write() { # state
+    system_mount_find_target
+    system_current=$(system_mount_read) || return 1
+    system_mount_parse "${1:-$system_current}"
+    if [ -z "$1" ]; then
+        system_mount_require_no_data_in_memory 'and then continue'
+        system_call umount -- "$system_target"
+        return
+    fi
+    # The kernel does not list the options that have their default value.
+    system_options=exec,suid,dev,$system_options
+    [ "$system_type" != bind ] || system_options=bind,$system_options
+    if [ -n "$system_current" ]; then
+        system_call mount -o "remount,$system_options" -- "$system_source" "$system_target"
+    elif [ "$system_opt_state" = mounted ] || [ "$system_opt_state" = ephemeral ]; then
+        system_mount_as_requested ''
+    else
+        system_call mount -t "$system_type" -o "$system_options" -- "$system_source" "$system_target"
+    fi
+}
+
+system_mount_as_requested() { # option-prefix
+    system_call mount -t "$system_opt_fstype" -o "$1$system_opt_opts" -- "$system_opt_src" "$system_target"
+}
+
+system_mount_is_in_fstab() {
+    [ -f "$system_opt_fstab" ] && ENTRY=$system_opt_entry awk -v state="$system_opt_state" '
+        BEGIN { split(ENVIRON["ENTRY"], wanted, " ") }
+        $1 ~ /^#/ || $2 != wanted[2] { next }
+        state == "absent" || ($1 == wanted[1] && $3 == wanted[3] && $4 == wanted[4]) { found = 1 }
+        END { exit !found }' "$system_opt_fstab"
+}
+
+# A remount succeeds whatever the source is, and the host would then mount something else at its next boot.
+system_mount_require_same_source() {
+    case $system_opt_src in *=*) set -- "$(findfs "$system_opt_src" || :)" ;; *) set -- "$system_opt_src" ;; esac
+    case ,$system_opt_opts, in
+        *,bind,* | *,rbind,*) [ "$(stat -L -c %d:%i -- "$1")" = "$(stat -c %d:%i -- "$system_target")" ] ;;
+        *) if [ -b "$1" ]; then
+            [ "$(mountpoint -x -- "$1")" = "$(mountpoint -d -- "$system_target")" ] ||
+                [ "$(readlink -f -- "$1")" = "$(readlink -f -- "$system_source")" ]
+        else
+            case $system_source in
+                /dev/loop*) [ -f "$1" ] ;;
+                *:/* | //*) [ "${1%/}" = "${system_source%/}" ] ;;
+                *) findmnt -n -o FSTYPE -M "$system_target" | grep -qF -e "$system_opt_fstype" && [ ! -b "$system_source" ] ;;
+            esac
+        fi ;;
+    esac || rb_refuse "$system_source is already mounted on $system_target. Unmount it in an earlier step"
+}
+
+# The table of mounts lacks the file of a loop device, the program behind FUSE, and passwords.
+system_mount_require_reversible() {
+    [ "$(printf '%s\n' "$system_current" | wc -l)" = 1 ] ||
+        rb_refuse "several file systems are mounted on $system_target. Unmount them with a \`command\` step"
+    [ -z "${system_opt_irreversible-}" ] || return 0
+    system_mount_require_no_data_in_memory "or set \`irreversible: true\`"
+    case "$system_type $system_source" in
+        'bind '* | 'tmpfs '* | 'ramfs '* | 'nfs '* | 'nfs4 '*) return 0 ;;
+        fuse* | *:* | *' /dev/loop'*) ;;
+        *' /dev/'*) return 0 ;;
+    esac
+    rb_refuse "a rollback could not mount $system_source again. Set \`irreversible: true\`"
+}
+
+system_mount_plan() {
+    system_mount_find_target
+    system_current=$(system_mount_read)
+    system_mount_parse "$system_current"
+    case $system_opt_state/$system_current in
+        absent/ | unmounted/) ;;
+        absent/* | unmounted/*)
+            # As in Ansible, `absent` leaves a mount that has no entry.
+            [ "$system_opt_state" = unmounted ] || system_mount_is_in_fstab || return 0
+            system_mount_require_reversible
+            printf '%s\n' "unmount $system_source"
+            ;;
+        remounted/) rb_refuse "nothing is mounted on $system_target. Use \`state: mounted\`" ;;
+        remounted/*) printf '%s\n' "remount $system_source" ;;
+        mounted/ | ephemeral/) printf '%s\n' "mount $system_opt_src" ;;
+        *)
+            system_mount_require_same_source
+            if [ "$system_opt_state" = ephemeral ] || ! system_mount_is_in_fstab; then printf '%s\n' "remount $system_source"; fi
+            ;;
+    esac
+}
+
+system_mount_apply() {
+    system_begin_change ''
+    system_mount_find_target
+    case $system_opt_state/$system_differences in
+        remounted/*)
+            if [ "$system_opt_opts" = defaults ]; then set -- remount; else set -- "remount,$system_opt_opts"; fi
+            system_change_setting system_call mount -T "$system_opt_fstab" -o "$1" --target "$system_target"
+            ;;
+        absent/?* | unmounted/?*) system_change_setting system_call umount -- "$system_target" ;;
+        "$system_opt_state"/remount*) system_change_setting system_mount_as_requested remount, ;;
+        */?*)
+            system_change_setting system_mount_as_requested ''
+            # With the option nofail, mount succeeds without the device.
+            [ -s "$system_snapshot/setting-after" ] || rb_fail "$system_opt_src was not mounted. Check that it exists"
+            ;;
+        *) system_record_setting after ;;
+    esac
+}
+
+system_mount_undo() {
+    system_restore_setting
+}
