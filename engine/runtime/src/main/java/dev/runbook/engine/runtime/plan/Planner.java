@@ -350,7 +350,8 @@ public final class Planner {
     /**
      * Returns whether a step can share a round trip with adjacent file steps, whatever the strategy is. A failure must
      * roll the step back, so that the result does not depend on how far each host got. Hosts with critical services keep
-     * their barriers, because such a service may reload a certificate that the other hosts do not trust yet.
+     * their barriers, because such a service may reload a certificate that the other hosts do not trust yet. A step on
+     * a single host, as with {@code serial: 1}, has no other host to wait for.
      */
     private boolean isBatchableFileStep(Step step, PlannedStep planned) {
         return planned.changesOnlyFiles()
@@ -359,8 +360,8 @@ public final class Planner {
                 && Set.of(StepExecutionRole.SERIAL, StepExecutionRole.BEGINS_BATCH)
                         .containsAll(planned.roles())
                 && planned.findSkipReason().isEmpty()
-                && planned.hosts().keySet().stream()
-                        .allMatch(host -> facts.listCriticalUnits(host).isEmpty())
+                && (planned.listSelectedHosts().size() == 1 || planned.hosts().keySet().stream()
+                        .allMatch(host -> facts.listCriticalUnits(host).isEmpty()))
                 && !requiresBarrier(step, planned);
     }
 

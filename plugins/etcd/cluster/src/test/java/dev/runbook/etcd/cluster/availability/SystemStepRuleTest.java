@@ -165,6 +165,25 @@ class SystemStepRuleTest {
                 .isEmpty();
     }
 
+    @Test
+    void batchesFileStepsOfControlPlaneOnlyOnSingleHost() throws IOException {
+        assertThat(listBatchedFileSteps("hosts: all")).isEmpty();
+        assertThat(listBatchedFileSteps("hosts: cp1")).containsExactly(1);
+        assertThat(listBatchedFileSteps("hosts: 'cp1,cp2', serial: 1")).containsExactly(1, 4);
+    }
+
+    private List<Integer> listBatchedFileSteps(String selection) throws IOException {
+        var own = Files.createTempDirectory(directory, "plan");
+        var runbook = Files.writeString(own.resolve("runbook.yml"), """
+                {name: Test, %s, steps: [copy: {content: x, dest: /etc/motd}, copy: {content: x, dest: /etc/issue},
+                  copy: {content: x, dest: /etc/kubernetes/manifests/app.yaml}]}
+                """.formatted(selection));
+        return SamplePlans.requirePlan(new SamplePlans(own, facts).plan(runbook)).steps().stream()
+                .filter(step -> step.barrier().isPresent())
+                .map(PlannedStep::index)
+                .toList();
+    }
+
     private static void assertRejected(String code, Planner.PlanningResult result) {
         assertThat(result)
                 .isInstanceOfSatisfying(
