@@ -49,7 +49,7 @@ class GroupCommitTest extends LocalShellsTestBase {
     @BeforeEach
     void createHost() throws Exception {
         Files.writeString(directory.resolve("inventory.yml"), "all: {hosts: {a: {ansible_connection: local}}}");
-        runShell("mkdir app bin");
+        runShell("mkdir app bin; printf new >source");
         resetFiles();
     }
 
@@ -59,12 +59,12 @@ class GroupCommitTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, true, 1, 1", "true, true, 1, 2", "false, false, 3, 1"})
-    void limitsProcessesAndSyncsForEachFurtherFile(boolean isOtherMount, boolean exists, int processes, int syncs)
+    @CsvSource({"false, true, false, 1, 1", "true, true, false, 1, 2", "false, false, false, 3, 1", "false, true, true, 2, 2"})
+    void limitsProcessesAndSyncsForEachFurtherFile(boolean isOtherMount, boolean exists, boolean isUpload, int processes, int syncs)
             throws Exception {
         mountIf(isOtherMount);
-        var few = traceWrites(10, exists);
-        var many = traceWrites(40, exists);
+        var few = traceWrites(10, exists, isUpload);
+        var many = traceWrites(40, exists, isUpload);
 
         var sync = "^\\d+ +f(data)?sync\\(";
         // Fact gathering is included. The margin is for long scripts, which the shell reads with a process.
@@ -165,11 +165,12 @@ class GroupCommitTest extends LocalShellsTestBase {
         }
     }
 
-    @Test
-    void rollsBackHalfInstalledGroupAfterTakeover() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollsBackHalfInstalledGroupAfterTakeover(boolean isUpload) throws Exception {
         intercept("mv", "case \"$*\" in */new/c*) kill -KILL 0 ;; esac");
         var original = runShell(IDENTIFY);
-        try (var plan = prepare("steps: [" + WRITES + "]")) {
+        try (var plan = prepare("steps: [" + (isUpload ? toUploads(WRITES) : WRITES) + "]")) {
             assertThatThrownBy(() -> engine.apply(plan, new CrashOnLostConnection()))
                     .hasStackTraceContaining("the controller crashes");
             assertThat(runShell("rm -r state; cat app/a app/sub/b app/c")).isEqualTo("newnewold");
@@ -253,6 +254,54 @@ class GroupCommitTest extends LocalShellsTestBase {
 
         assertRollsBackFromStep(1, WRITES);
         assertThat(directory.resolve("seen")).hasContent("newold");
+    }
+
+    @Test
+    void groupsTextFilesOfDirectoryAndKeepsThemOutOfJournals() throws Exception {
+        runShell("""
+                mkdir tree; cd tree
+                printf 'hidden-value' >a; : >b; printf '\\047$x {{ y }} %%s\\r\\303\\251\\001\\n\\n' >c
+                printf '\\377' >d; printf 'a\\000b' >e
+                """);
+        var original = runShell(DESCRIBE);
+
+        var run = applySuccessfully("{copy: {src: DIR/tree/, dest: DIR/app, mode: '0600'}}");
+
+        runShell("diff -r -x sub tree app");
+        assertThat(runShell("find host-a -name '*.member'")).hasLineCount(3);
+        assertThat(runShell("grep -rl hidden-value host-a state || :")).isEmpty();
+        revert(run, Optional.empty());
+        assertThat(runShell(DESCRIBE)).isEqualTo(original);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"*/app/sub/b | ./b", "*/upload-1-*"})
+    void deletesUploadsOfStepsAfterFailedOne(String failingTarget) throws Exception {
+        intercept("mv", "for target; do :; done; case $target in " + failingTarget + ") exit 1 ;; esac");
+
+        assertRollsBackFromStep(1, toUploads(WRITES));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESUME, upload-1-", "RESUME, new/c", "RECONNECT, new/c"})
+    void completesUploadsAfterKill(Recovery recovery, String renamed) throws Exception {
+        intercept("mv", "case \"$*\" in */" + renamed + "*) ! mkdir DIR/killed 2>/dev/null || kill -KILL 0 ;; esac");
+        var steps = toUploads(WRITES) + write("d", "");
+
+        if (recovery == Recovery.RECONNECT) {
+            applySuccessfully(steps);
+        } else {
+            try (var plan = prepare("steps: [" + steps + "]")) {
+                assertThatThrownBy(() -> engine.apply(plan, new CrashOnLostConnection()))
+                        .hasStackTraceContaining("the controller crashes");
+                var result = engine.resume(engine.findRun(plan.plan().run().id()), plan.fleet(), List.of(), listener);
+                assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+            }
+        }
+
+        assertThat(directory.resolve("killed")).exists();
+        assertThat(runShell("cd app; cat a sub/b c d")).isEqualTo("newnewnewnew");
+        assertThat(runShell("find host-a -path '*.files/*' -type f -exec cat {} +")).isEqualTo("oldold");
     }
 
     @Test
@@ -370,7 +419,7 @@ class GroupCommitTest extends LocalShellsTestBase {
     }
 
     private void assertNoRecords() throws Exception {
-        assertThat(runShell("find host-a -name 'path-[0-9]*'")).isEmpty();
+        assertThat(runShell("find host-a -name 'path-[0-9]*' -o -name 'upload-*'")).isEmpty();
     }
 
     private static void assertSyncedAfter(List<String> calls, String change, String path) {
@@ -391,7 +440,7 @@ class GroupCommitTest extends LocalShellsTestBase {
         return calls.stream().filter(Pattern.compile(regex).asPredicate()).count();
     }
 
-    private List<String> traceWrites(int files, boolean exists) throws Exception {
+    private List<String> traceWrites(int files, boolean exists, boolean isUpload) throws Exception {
         resetFiles();
         var steps = new ArrayList<String>();
         for (int file = 0; file < files; file++) {
@@ -400,7 +449,8 @@ class GroupCommitTest extends LocalShellsTestBase {
             }
             steps.add(write(Integer.toString(file), ", mode: '0640', owner: nobody"));
         }
-        return trace(String.join("", steps));
+        var writes = String.join("", steps);
+return trace(isUpload ? toUploads(writes) : writes);
     }
 
     /** Returns the successful system calls of the host during a whole run, including fact gathering. */
@@ -424,6 +474,10 @@ class GroupCommitTest extends LocalShellsTestBase {
 
     private static String write(String name, String parameters) {
         return "{copy: {dest: 'DIR/app/" + name + "', content: new" + parameters + "}},";
+    }
+
+    private static String toUploads(String writes) {
+        return writes.replace("content: new", "src: DIR/source");
     }
 
     private String applySuccessfully(String steps) throws Exception {

@@ -28,6 +28,7 @@ import dev.runbook.engine.transport.shell.script.ActionScriptRenderer;
 import dev.runbook.engine.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.engine.transport.shell.script.PathScriptRenderer;
 import dev.runbook.engine.transport.shell.script.PluginScriptLoader;
+import dev.runbook.engine.transport.shell.script.UploadGroup;
 import dev.runbook.engine.transport.shell.script.WriteGroup;
 import dev.runbook.engine.transport.shell.wire.Deadline;
 import dev.runbook.engine.transport.shell.wire.RemoteShellSession;
@@ -75,6 +76,7 @@ final class ActionBatchExecution {
     private boolean opened;
     private boolean closing;
     private boolean rebooting;
+    private boolean groupsUploads = true;
     private Stopwatch watch = Stopwatch.createStarted();
 
     /**
@@ -118,9 +120,11 @@ final class ActionBatchExecution {
                 switch (ActionExecution.of(batch, index)) {
                     case ActionExecution.RemoteScriptExecution() -> executeActionsOnHost(index);
                     case ActionExecution.FileUploadExecution(var send) -> {
-                        var sent = uploadFile(index, send);
-                        controllerActions.recordUploadResult(send, sent.succeeded());
-                        recordResult(sent);
+                        if (!tryUploadGroup(index)) {
+                            var sent = uploadFile(index, send);
+                            controllerActions.recordUploadResult(send, sent.succeeded());
+                            recordResult(sent);
+                        }
                     }
                     case ActionExecution.FileEditExecution(var change, var edit) ->
                         recordResult(editFile(index, change, edit));
@@ -196,6 +200,46 @@ final class ActionBatchExecution {
         for (var index = from; index < to && canExecuteNextAction(); index++) {
             var result = awaitScriptResult(index, delays.get(index - from));
             recordResult(ActionResultParser.parseActionResult(batch.actions().get(index), result, watch));
+        }
+    }
+
+    /** Returns false, without recording a result, if the upload at the index must run alone. */
+    private boolean tryUploadGroup(int from) throws ShellDisconnectedException, PreviousBatchStillRunningException {
+        var group = groupsUploads ? UploadGroup.find(batch, from).orElse(null) : null;
+        if (group == null) {
+            return false;
+        }
+        var writes = group.writes();
+        script.append(group.renderUploads(from));
+        sendBufferedScript();
+        if (awaitScriptResult(from, writes.resultDelay()).status() != 0) {
+            // A single upload reports the cause, for the right step.
+            groupsUploads = false;
+            discardRemainingUploads(group);
+            return false;
+        }
+        shell.sendScript(writes.render(secrets));
+        for (int member = 0; member < writes.to() && canExecuteNextAction(); member++) {
+            if (batch.actions().get(results.size()) instanceof TransferAction.SendFile) {
+                recordResult(new ActionResult.SuccessResult(watch.elapsed()));
+            }
+            var write = batch.actions().get(results.size());
+            var limit = write.deadline().plus(writes.resultDelay()).plus(grace);
+            var result =
+                    ActionResultParser.parseActionResult(write, shell.awaitResult(member, Deadline.after(limit)), watch);
+            if (!result.succeeded()) {
+                discardRemainingUploads(group);
+            }
+            recordResult(result);
+        }
+        return true;
+    }
+
+    private void discardRemainingUploads(UploadGroup group)
+            throws ShellDisconnectedException, PreviousBatchStillRunningException {
+        var result = sendAndAwait(results.size(), group.renderDiscard(results.size()));
+        if (result.status() != 0) {
+            LOG.debug("unused uploads stay in the run's directory: {}", result.describeFailure());
         }
     }
 

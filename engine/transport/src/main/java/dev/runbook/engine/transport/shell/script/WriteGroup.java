@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 public record WriteGroup(ActionBatch batch, int from, int to) {
     // All paths are arguments of one command. Linux allows at least 128 KiB for those.
-    private static final int MAX_WRITES = 128;
+    static final int MAX_WRITES = 128;
     private static final int MAX_PATH_BYTES = 512;
 
     private static final Duration TIME_PER_WRITE = Duration.ofSeconds(2);
@@ -35,7 +35,7 @@ public record WriteGroup(ActionBatch batch, int from, int to) {
     }
 
     /** A validator may read the files of earlier actions, so it ends a group, as every other condition does. */
-    private static boolean canJoin(Action action) {
+    static boolean canJoin(Action action) {
         if (!(action instanceof PathAction write && write.goal() instanceof PathAction.Text)) {
             return false;
         }

@@ -114,6 +114,32 @@ rb_finish_upload() { # path sha256 mode owner
     sync .
 }
 
+# Completes several small uploads into the run's directory (UploadGroup.java).
+rb_store_uploads() { # (path text)...
+    rb_require_current_session
+    rb_unwritten=$(($# / 2))
+    while [ "$rb_unwritten" -gt 0 ]; do
+        rb_require_run_path "$1"
+        rb_locate_upload "$1"
+        printf '%s' "$2" >"$rb_upload.part"
+        shift 2
+        set -- "$@" "$rb_upload.part"
+        rb_unwritten=$((rb_unwritten - 1))
+    done
+    sync "$@"
+    for rb_upload; do mv -fT -- "$rb_upload" "${rb_upload%.part}"; done
+    sync "$rb_run"
+}
+
+rb_discard_uploads() { # path...
+    rb_require_current_session
+    for rb_item; do
+        rb_require_run_path "$rb_item"
+        rb_locate_upload "$rb_item"
+        rm -f -- "$rb_upload" "$rb_upload.part"
+    done
+}
+
 # Undoes a complete or partial file transfer.
 rb_remove_uploaded_file() { # path
     rb_require_run_path "$1"
