@@ -59,9 +59,14 @@ class GroupCommitTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, true, false, 1, 1", "true, true, false, 1, 2", "false, false, false, 3, 1", "false, true, true, 2, 2"})
-    void limitsProcessesAndSyncsForEachFurtherFile(boolean isOtherMount, boolean exists, boolean isUpload, int processes, int syncs)
-            throws Exception {
+    @CsvSource({
+        "false, true, false, 1, 1",
+        "true, true, false, 1, 2",
+        "false, false, false, 3, 1",
+        "false, true, true, 2, 2"
+    })
+    void limitsProcessesAndSyncsForEachFurtherFile(
+            boolean isOtherMount, boolean exists, boolean isUpload, int processes, int syncs) throws Exception {
         mountIf(isOtherMount);
         var few = traceWrites(10, exists, isUpload);
         var many = traceWrites(40, exists, isUpload);
@@ -207,10 +212,11 @@ class GroupCommitTest extends LocalShellsTestBase {
         assertNoRecords();
     }
 
-    @Test
-    void refusesToResumeOverEditOfFileThatKilledGroupHasNotReached() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refusesToResumeOverEditOfFileThatKilledGroupHasNotReached(boolean isUpload) throws Exception {
         intercept("mv", "case \"$*\" in */new/b*/app/sub/b) kill -KILL 0 ;; esac");
-        try (var plan = prepare("steps: [" + WRITES + "]")) {
+        try (var plan = prepare("steps: [" + (isUpload ? toUploads(WRITES) : WRITES) + "]")) {
             assertThatThrownBy(() -> engine.apply(plan, new CrashOnLostConnection()))
                     .hasStackTraceContaining("the controller crashes");
             var run = plan.plan().run().id();
@@ -301,7 +307,8 @@ class GroupCommitTest extends LocalShellsTestBase {
 
         assertThat(directory.resolve("killed")).exists();
         assertThat(runShell("cd app; cat a sub/b c d")).isEqualTo("newnewnewnew");
-        assertThat(runShell("find host-a -path '*.files/*' -type f -exec cat {} +")).isEqualTo("oldold");
+        assertThat(runShell("find host-a -path '*.files/*' -type f -exec cat {} +"))
+                .isEqualTo("oldold");
     }
 
     @Test
@@ -419,7 +426,8 @@ class GroupCommitTest extends LocalShellsTestBase {
     }
 
     private void assertNoRecords() throws Exception {
-        assertThat(runShell("find host-a -name 'path-[0-9]*' -o -name 'upload-*'")).isEmpty();
+        assertThat(runShell("find host-a -name 'path-[0-9]*' -o -name 'upload-*'"))
+                .isEmpty();
     }
 
     private static void assertSyncedAfter(List<String> calls, String change, String path) {
@@ -450,7 +458,7 @@ class GroupCommitTest extends LocalShellsTestBase {
             steps.add(write(Integer.toString(file), ", mode: '0640', owner: nobody"));
         }
         var writes = String.join("", steps);
-return trace(isUpload ? toUploads(writes) : writes);
+        return trace(isUpload ? toUploads(writes) : writes);
     }
 
     /** Returns the successful system calls of the host during a whole run, including fact gathering. */

@@ -46,11 +46,13 @@ public sealed interface Effect {
      *
      * @param content the new content, if it is known and written atomically. Any other new content is then somebody
      *     else's edit, even if the action was killed.
+     * @param sha256 the hash of such content in hexadecimal, if only the hash is known
      */
-    record OverwritesPath(String path, Optional<SecretText> content) implements DiscardsContent {
+    record OverwritesPath(String path, Optional<SecretText> content, Optional<String> sha256)
+            implements DiscardsContent {
         /** Declares a write whose content is unknown. */
         public OverwritesPath(String path) {
-            this(path, Optional.empty());
+            this(path, Optional.empty(), Optional.empty());
         }
     }
 

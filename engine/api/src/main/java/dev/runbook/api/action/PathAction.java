@@ -297,8 +297,10 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
                     case Text _
                     when options.expectedSha256().isPresent() ->
                         replacesPlannedContent() ? new Effect.ChangesPath(path) : new Effect.CreatesFile(path);
-                    case Text text -> new Effect.OverwritesPath(path, Optional.of(text.content()));
-                    case Upload _, Copy _, WorkFile _, Link _ -> new Effect.OverwritesPath(path);
+                    case Text text -> new Effect.OverwritesPath(path, Optional.of(text.content()), Optional.empty());
+                    case Upload upload ->
+                        new Effect.OverwritesPath(path, Optional.empty(), Optional.of(upload.sha256()));
+                    case Copy _, WorkFile _, Link _ -> new Effect.OverwritesPath(path);
                     case Absent _ -> new Effect.RemovesPath(path);
                     case Edit _, TreeAttributes _, Directory _, Touch _, Attributes _, Archive _ ->
                         new Effect.ChangesPath(path);

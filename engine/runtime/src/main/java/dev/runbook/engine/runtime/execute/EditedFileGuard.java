@@ -197,12 +197,11 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
                 if (!mayChange(action, path)) {
                     continue;
                 }
-                var content = action.streamEffects(Effect.OverwritesPath.class)
+                var sha256 = action.streamEffects(Effect.OverwritesPath.class)
                         .filter(write -> write.path().equals(path))
                         .findFirst()
-                        .flatMap(Effect.OverwritesPath::content)
-                        .flatMap(SecretText::findPlainText);
-                if (content.isEmpty() || version.equals(formatVersion(path, Sha256.hashText(content.get())))) {
+                        .flatMap(EditedFileGuard::findNewSha256);
+                if (sha256.isEmpty() || version.equals(formatVersion(path, sha256.get()))) {
                     return true;
                 }
             }
@@ -411,6 +410,11 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
             }
         }
         return versions;
+    }
+
+    private static Optional<String> findNewSha256(Effect.OverwritesPath write) {
+        var text = write.content().flatMap(SecretText::findPlainText);
+        return text.isPresent() ? Optional.of(Sha256.hashText(text.get())) : write.sha256();
     }
 
     private static String formatVersion(String path, String contentSha256) {

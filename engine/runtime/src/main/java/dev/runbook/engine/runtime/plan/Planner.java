@@ -360,8 +360,9 @@ public final class Planner {
                 && Set.of(StepExecutionRole.SERIAL, StepExecutionRole.BEGINS_BATCH)
                         .containsAll(planned.roles())
                 && planned.findSkipReason().isEmpty()
-                && (planned.listSelectedHosts().size() == 1 || planned.hosts().keySet().stream()
-                        .allMatch(host -> facts.listCriticalUnits(host).isEmpty()))
+                && (planned.listSelectedHosts().size() == 1
+                        || planned.hosts().keySet().stream()
+                                .allMatch(host -> facts.listCriticalUnits(host).isEmpty()))
                 && !requiresBarrier(step, planned);
     }
 

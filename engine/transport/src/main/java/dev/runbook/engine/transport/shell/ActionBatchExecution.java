@@ -225,8 +225,8 @@ final class ActionBatchExecution {
             }
             var write = batch.actions().get(results.size());
             var limit = write.deadline().plus(writes.resultDelay()).plus(grace);
-            var result =
-                    ActionResultParser.parseActionResult(write, shell.awaitResult(member, Deadline.after(limit)), watch);
+            var result = ActionResultParser.parseActionResult(
+                    write, shell.awaitResult(member, Deadline.after(limit)), watch);
             if (!result.succeeded()) {
                 discardRemainingUploads(group);
             }
