@@ -125,6 +125,7 @@ public final class InventoryLoader {
         for (var path : paths) {
             if (HostListParser.isHostList(path, environment)) {
                 draft.currentFile = Optional.empty();
+                draft.readSources.add(path);
                 HostListParser.addHostsToInventory(draft, path, problems);
                 continue;
             }
@@ -167,17 +168,17 @@ public final class InventoryLoader {
             return;
         }
         draft.currentFile = Optional.of(path);
+        draft.readSources.add(path);
+        var dynamic = new DynamicInventoryReader(draft, environment, problems);
+        if (DynamicInventoryReader.isProgram(path)) {
+            dynamic.readScript(path, name);
+            return;
+        }
         switch (TextFile.read(path, name)) {
             case TextFile.UnreadableFile(var problem) -> problems.accept(problem);
             case TextFile.FileContents(var file, var content) -> {
-                if (content.startsWith("#!")) {
-                    problems.accept(Problem.onCommandLine(
-                            "inventory-script",
-                            file + " is a dynamic inventory script, which is not supported",
-                            draft.exportHint));
-                } else if (file.endsWith(".toml")) {
-                    problems.accept(Problem.onCommandLine(
-                            "inventory-toml", file + " is a TOML inventory, which is not supported", draft.exportHint));
+                if (file.endsWith(".toml")) {
+                    dynamic.readThroughAnsible(file, "inventory-toml", /* needsVariableFiles= */ false);
                 } else if (file.endsWith(".ini")) {
                     new IniInventoryParser(draft, new LineIndexedText(file, content), problems).read();
                 } else {
@@ -199,9 +200,15 @@ public final class InventoryLoader {
                     "specify the inventory file that lists the hosts"
                             + (fromDirectory ? " instead of the directory, or ignore this warning" : ""));
             problems.accept(fromDirectory ? problem.asWarning() : problem);
+            draft.readSources.removeLast();
             return;
         }
         var root = document.root().orElse(null);
+        if (root instanceof YamlValue.Mapping top && top.keys().contains("plugin")) {
+            new DynamicInventoryReader(draft, environment, problems)
+                    .readThroughAnsible(file, "inventory-plugin", top.keys().contains("use_vars_plugins"));
+            return;
+        }
         var isYaml = root instanceof YamlValue.Mapping || (root instanceof YamlValue.Scalar scalar && scalar.isNull());
         var isNamedYaml = YAML_EXTENSIONS.stream().anyMatch(file::endsWith);
         if (!isYaml && (!isNamedYaml || INI_SECTION.matcher(content).find())) {

@@ -3,6 +3,7 @@ package dev.runbook.engine.language.inventory;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -33,6 +34,9 @@ final class UnresolvedInventory {
     final Map<String, Path> sources = new HashMap<>();
 
     Optional<Path> currentFile = Optional.empty();
+
+    /** The files and host lists that have been read, including the current one. */
+    final List<Path> readSources = new ArrayList<>();
 
     final String exportHint;
 

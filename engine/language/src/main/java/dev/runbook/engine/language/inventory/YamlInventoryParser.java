@@ -28,15 +28,6 @@ record YamlInventoryParser(UnresolvedInventory draft, Consumer<Problem> problems
                     "start the file with an \"all:\" group that contains \"hosts:\""));
             return;
         }
-        var plugin = top.findMappingEntry("plugin");
-        if (plugin.isPresent()) {
-            problems.accept(Problem.at(
-                    plugin.get().key().position(),
-                    "inventory-plugin",
-                    "this file configures an Ansible inventory plugin, which is not supported",
-                    draft.exportHint));
-            return;
-        }
         top.entries().forEach(this::readGroup);
     }
 

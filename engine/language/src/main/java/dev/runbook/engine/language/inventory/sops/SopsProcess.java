@@ -3,13 +3,10 @@ package dev.runbook.engine.language.inventory.sops;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import java.io.File;
+import dev.runbook.engine.language.inventory.source.SearchPath;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -52,7 +49,7 @@ final class SopsProcess {
 
     /** Decrypts a YAML or JSON text. {@code variables} is the complete environment of sops, including its PATH. */
     static Result decrypt(String text, Map<String, String> variables, Duration timeout) {
-        var binary = findBinary(variables.getOrDefault("PATH", ""));
+        var binary = SearchPath.findExecutable("sops", variables);
         if (binary.isEmpty()) {
             return new NotInstalled();
         }
@@ -76,16 +73,6 @@ final class SopsProcess {
             Thread.currentThread().interrupt();
             return new Failed("interrupted while waiting for sops");
         }
-    }
-
-    private static Optional<Path> findBinary(String searchPath) {
-        for (var directory : searchPath.split(File.pathSeparator, -1)) {
-            var file = Path.of(directory, "sops");
-            if (file.isAbsolute() && Files.isRegularFile(file) && Files.isExecutable(file)) {
-                return Optional.of(file);
-            }
-        }
-        return Optional.empty();
     }
 
     private static Result awaitResult(Process process, String text, Duration timeout)
