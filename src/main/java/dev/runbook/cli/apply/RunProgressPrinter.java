@@ -23,6 +23,7 @@ import dev.runbook.engine.controller.reports.RunRecap;
 import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.controller.reports.live.LiveRunTracker;
 import dev.runbook.engine.language.catalog.Catalog;
+import dev.runbook.engine.runtime.execute.RevertPlanBuilder;
 import dev.runbook.engine.runtime.execute.RunCancellationSignal;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.journal.JournalFile;
@@ -325,6 +326,14 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         var style = terminal.style();
         var failures = new FailureFormatter(style);
         return switch (outcome) {
+            case RunOutcome.SuccessOutcome _
+            when RevertPlanBuilder.isPartialRevert(JournalFile.replayEvents(events())) -> {
+                terminal.println(style.yellow("Partly reverted.") + " Run " + run
+                        + " has taken back the steps that have an undo.");
+                terminal.println(
+                        "  The changes of the commands without an undo remain. Take them back by hand. The warnings of the plan name the commands.");
+                yield ExitCode.STUCK;
+            }
             case RunOutcome.SuccessOutcome _ -> {
                 terminal.println(style.green("Done.") + " Run " + run + " succeeded.");
                 verification.activeAlarmHint().ifPresent(advice -> terminal.println("  next: " + advice));

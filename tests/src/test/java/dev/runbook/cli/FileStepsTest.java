@@ -141,7 +141,7 @@ class FileStepsTest {
                 .doesNotContain("runbook revert");
         CliRunner.resident(directory.resolve("state"))
                 .run("revert", result.runId(), "-y")
-                .expect(ExitCode.DONE);
+                .expect(ExitCode.STUCK);
         assertThat(host.resolve("kept")).doesNotExist();
         assertThat(host.resolve("migrated")).exists();
     }

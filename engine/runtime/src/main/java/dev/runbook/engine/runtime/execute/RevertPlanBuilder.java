@@ -39,7 +39,15 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
     /** Marks a step that takes back a concealed change, so that the revert of the revert has no diff either. */
     private static final StepExecutionRole CONCEALED = new StepExecutionRole("CONCEALED");
 
+    /** Marks the first step of a revert that leaves the changes of a command in place. */
+    private static final StepExecutionRole PARTIAL_REVERT = new StepExecutionRole("PARTIAL_REVERT");
+
     private record HostRevert(Map<Position, HostPlan> steps, List<Problem> problems) {}
+
+    /** Returns whether a run is a revert that cannot take back the changes of a command. */
+    public static boolean isPartialRevert(RunState revert) {
+        return revert.steps().values().stream().anyMatch(step -> step.roles().contains(PARTIAL_REVERT));
+    }
 
     public Planner.PlanningResult build(RunIdentity identity, Facts facts) {
         var problems = new ArrayList<Problem>();
@@ -58,10 +66,19 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
         if (problems.stream().anyMatch(Problem::isError)) {
             return new Planner.PlanningResult.RejectedPlan(problems);
         }
+        boolean isPartial =
+                fleet.nodes().keySet().stream().anyMatch(host -> RollbackScopeFinder.hasChangeWithoutUndo(state, host));
+        if (isPartial && marks.isEmpty()) {
+            problems.add(Problem.onCommandLine(
+                    "not-reverted",
+                    "only the changes of commands without an undo remain of run " + run + " on these hosts",
+                    "take those changes back by hand"));
+            return new Planner.PlanningResult.RejectedPlan(problems);
+        }
         var steps = new ArrayList<PlannedStep>();
         if (!marks.isEmpty()) {
             // The step gets its actions last, so that no restart of a rollback is moved to it.
-            steps.add(createMarkStep(new LinkedHashMap<>()));
+            steps.add(createMarkStep(new LinkedHashMap<>(), isPartial));
         }
         merged.forEach((position, hosts) -> {
             var source = state.plan().orElseThrow().steps().get(position.source());
@@ -75,14 +92,15 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
         var scheduled = new ArrayList<>(
                 new RollbackRestartScheduler(steps, facts, identity, problems::add).deferRollbackRestarts());
         if (!marks.isEmpty()) {
-            scheduled.set(0, createMarkStep(marks));
+            scheduled.set(0, createMarkStep(marks, isPartial));
         }
         return new Planner.PlanningResult.SuccessfulPlan(
                 new Plan(identity, NAME_PREFIX + run, scheduled, facts, problems));
     }
 
-    private static PlannedStep createMarkStep(SequencedMap<String, HostPlan> hosts) {
-        return new PlannedStep(0, "Record the revert", "revert", Set.of(), hosts, false, true);
+    private static PlannedStep createMarkStep(SequencedMap<String, HostPlan> hosts, boolean isPartial) {
+        return new PlannedStep(
+                0, "Record the revert", "revert", isPartial ? Set.of(PARTIAL_REVERT) : Set.of(), hosts, false, true);
     }
 
     private Action createMark(String host, RunIdentity identity) {

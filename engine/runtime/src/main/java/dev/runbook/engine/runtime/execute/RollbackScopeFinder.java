@@ -59,6 +59,36 @@ record RollbackScopeFinder(RunState state, StopCause cause, boolean wasCancelled
                 : Optional.of(new RollbackScope(stop, commands, notes));
     }
 
+    /** Returns whether a command without an undo has changed a host of a finished run, or may have changed that host. */
+    static boolean hasChangeWithoutUndo(RunState state, String host) {
+        if (state.rollbackScope().stream()
+                .flatMap(scope -> scope.commands().stream())
+                .anyMatch(command ->
+                        command.host().equals(host) && command.verdict().isChange())) {
+            return true;
+        }
+        var verdicts = state.collectVerdicts();
+        for (var entry : state.steps().entrySet()) {
+            var step = entry.getValue();
+            var verdict = verdicts.getOrDefault(entry.getKey(), Map.of()).get(host);
+            var actions = step.actionsOn(host);
+            for (int index = 0; index < actions.size(); index++) {
+                var command =
+                        actions.get(index).streamEffects(Effect.HasNoUndo.class).findFirst();
+                var status = step.status(host, index);
+                if (command.isPresent() && status.hasBegun() && !step.isCleanup()) {
+                    var result = verdict == null
+                            ? judge(command.get(), step.roles().contains(RunPlan.JUDGED), status)
+                            : convertVerdict(verdict);
+                    if (result.isChange()) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
     /** A command that an earlier process has passed cannot stop the rollback, even if its result is unreadable now. */
     private int findFirstUndoneStep() {
         for (var entry : state.withoutFloor().undoableSteps().entrySet()) {
