@@ -279,7 +279,7 @@ final class Stages {
         var added = new ArrayList<>(expansion.problems);
         added.removeAll(delivered);
         delivered.addAll(added);
-        return added;
+        return RepeatedErrors.merge(added);
     }
 
     private static <T> List<T> drain(List<T> list) {
