@@ -64,7 +64,7 @@ public final class ApplyCommand implements Callable<Integer> {
         var store = StateDirectory.openRunStore();
         var run = new ApplyWorkflow(reporting, clock, store, CliHostConnector::new, target.inventoryCheck());
         var settings = new ApplyWorkflow.ApplySettings(
-                confirmation.assumeYes, timings, true, details.details, completeness.strict);
+                confirmation.assumeYes, timings, true, details.isDetailed(), completeness.strict);
         var connections = nodes.connectionOptions();
         var identity = RunIdentityGenerator.createRunIdentity(store, clock);
         var decrypted = new DecryptedFileCleaner(store, clock);
@@ -99,8 +99,8 @@ public final class ApplyCommand implements Callable<Integer> {
     private SavedPlan requireNoOverrides(SavedPlan saved) throws UsageException {
         if (options.target.hasFilters() || !(options.target.values.isEmpty() || RunSecrets.areSecretsUsedBy(saved))) {
             throw new UsageException(
-                    "the inputs, hosts and steps of a saved plan cannot be changed; pass -e, --limit, --unreachable"
-                            + " and --tags to `runbook plan` instead");
+                    "the inputs, hosts and steps of a saved plan cannot be changed; pass -e, --limit, --unreachable,"
+                            + " --skip-tags and --tags to `runbook plan` instead");
         }
         return saved;
     }

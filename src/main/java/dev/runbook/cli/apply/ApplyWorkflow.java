@@ -108,7 +108,7 @@ public final class ApplyWorkflow {
             RunbookLoadRequest request, ConnectionOptions connections, ApplySettings settings, PlanCheck check)
             throws UsageException, IOException {
         var engine = new Engine(store, connectors.apply(connections), clock);
-        var planned = engine.plan(new CliHostConnector(connections).attachPasswordProviders(request), planning);
+        var planned = engine.plan(new CliHostConnector(connections).attachCredentials(request), planning);
         return planning.handlePlanResult(planned, ready -> {
             check.check(ready);
             return confirmAndExecutePlan(engine, ready, settings, planning);
@@ -122,7 +122,7 @@ public final class ApplyWorkflow {
 
         var operator = new TerminalOperator(engine, settings, planning);
         new RunSequence(engine, store, clock, settings.strict(), planning, operator)
-                .apply(new CliHostConnector(connections).attachPasswordProviders(request), run);
+                .apply(new CliHostConnector(connections).attachCredentials(request), run);
         return operator.lastExitCode;
     }
 
@@ -201,8 +201,7 @@ public final class ApplyWorkflow {
         var planned = engine.plan(
                 saved,
                 new CliHostConnector(connections)
-                        .attachPasswordProviders(
-                                request.withValues(RunbookTargetOptions.toInputArguments(secretValues))),
+                        .attachCredentials(request.withValues(RunbookTargetOptions.toInputArguments(secretValues))),
                 planning);
         var operator = new TerminalOperator(engine, settings, planning);
         if (!operator.confirmAndApply(planned)) {

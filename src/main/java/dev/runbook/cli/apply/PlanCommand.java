@@ -129,8 +129,8 @@ public final class PlanCommand implements Callable<Integer> {
         var terminal = reporting.terminal();
         var hosts = new CliHostConnector(nodes.connectionOptions());
         var view = new PlanningProgressPrinter(reporting, clock, runProbes, options.target.inventoryCheck());
-        var result = new Engine(store, hosts, clock)
-                .plan(hosts.attachPasswordProviders(request), run, completeness.strict, view);
+        var result =
+                new Engine(store, hosts, clock).plan(hosts.attachCredentials(request), run, completeness.strict, view);
         if (result instanceof PlanResult.MissingInput missing
                 && request.runbook().equals(options.runbook())) {
             return planRunbookThatCreatesMissingInput(reporting, clock, store, missing.source(), missing.file());
@@ -146,9 +146,9 @@ public final class PlanCommand implements Callable<Integer> {
                     ready.plan(),
                     () -> {
                         printDowntime(terminal, outage);
-                        impact.show(terminal, details.details);
+                        impact.show(terminal, details.isDetailed());
                     },
-                    details.details);
+                    details.isDetailed());
             terminal.printLines(FinallySectionRunner.describe(ready.call().supplementaryPlanDataOrEmpty()));
             terminal.println(view.describeUnchangedHosts());
             var context = new PlanReportPage.PlanPageContext(
@@ -273,7 +273,7 @@ public final class PlanCommand implements Callable<Integer> {
                         printDowntime(terminal, outage);
                         terminal.printLines(saved.impact());
                     },
-                    details.details);
+                    details.isDetailed());
             terminal.printLines(FinallySectionRunner.describe(saved.call().supplementaryPlanDataOrEmpty()));
             terminal.println("Created at " + saved.plan().run().planned() + " from "
                     + saved.call().runbookFile() + ".");

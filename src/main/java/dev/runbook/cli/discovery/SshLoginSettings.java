@@ -52,7 +52,9 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
             throws UsageException {
         var variables = new LinkedHashMap<String, ConnectionVariable>();
         var secrets = new LinkedHashMap<String, String>();
-        first.flatMap(host -> host.user().or(() -> findConfiguredUser(host.address())))
+        first.flatMap(SshDestination::user)
+                .or(options::user)
+                .or(() -> first.flatMap(host -> findConfiguredUser(host.address())))
                 .ifPresent(user -> variables.put(USER, new ConnectionVariable(USER, user, "")));
         first.flatMap(SshDestination::port)
                 .ifPresent(port -> variables.put(PORT, new ConnectionVariable(PORT, port.toString(), "")));
@@ -77,7 +79,7 @@ record SshLoginSettings(List<ConnectionVariable> variables, Map<String, String> 
         var user = Optional.ofNullable(variables.get(USER))
                 .map(ConnectionVariable::value)
                 .or(() -> first.map(_ -> System.getProperty("user.name")));
-        if (user.isPresent() && !user.get().equals("root") && !variables.containsKey(BECOME)) {
+        if ((options.become || (user.isPresent() && !user.get().equals("root"))) && !variables.containsKey(BECOME)) {
             variables.put(BECOME, new ConnectionVariable(BECOME, "true", "root privileges are required"));
         }
         return new SshLoginSettings(List.copyOf(variables.values()), Map.copyOf(secrets), options);

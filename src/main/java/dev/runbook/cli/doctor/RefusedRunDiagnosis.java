@@ -83,7 +83,7 @@ public final class RefusedRunDiagnosis {
             throws UsageException {
         var connector = new CliHostConnector(connections);
         var inventory = RunbookLoader.loadInventory(
-                        connector.attachPasswordProviders(RunbookTargetOptions.buildInventoryRequest(inventories)))
+                        connector.attachCredentials(RunbookTargetOptions.buildInventoryRequest(inventories)))
                 .inventory();
         var hosts = inventory.findHosts(inventory.listHostsByGroup().getOrDefault("etcd", List.of()));
         return !hosts.isEmpty()

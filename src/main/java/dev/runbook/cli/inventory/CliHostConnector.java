@@ -8,6 +8,7 @@ import dev.runbook.engine.controller.HostConnector;
 import dev.runbook.engine.controller.SimulatedNodeFactory;
 import dev.runbook.engine.controller.UsageException;
 import dev.runbook.engine.language.RunbookLoadRequest;
+import dev.runbook.engine.language.inventory.AnsibleSettings;
 import dev.runbook.engine.language.inventory.InventoryHost;
 import dev.runbook.engine.transport.NodeSet;
 import dev.runbook.engine.transport.factory.TransportExtension;
@@ -49,8 +50,17 @@ public record CliHostConnector(ConnectionOptions options, boolean acceptsNewHost
         return createConnector(Optional.empty()).findController();
     }
 
-    public RunbookLoadRequest attachPasswordProviders(RunbookLoadRequest request) {
-        return request.with(SudoPasswordProvider.determineSudoPasswordStatus(options))
+    /** Returns a request with the login, the sudo setting and the sources of passwords from the command line. */
+    public RunbookLoadRequest attachCredentials(RunbookLoadRequest request) {
+        var complete = request;
+        if (options.user().isPresent()) {
+            complete = complete.withAnsibleSetting(
+                    AnsibleSettings.REMOTE_USER, options.user().get());
+        }
+        if (options.become) {
+            complete = complete.withAnsibleSetting(AnsibleSettings.BECOME, "true");
+        }
+        return complete.with(SudoPasswordProvider.determineSudoPasswordStatus(options))
                 .with(new AnsibleVaultPasswordLoader(options));
     }
 

@@ -64,7 +64,7 @@ public record ClusterSession(NodeSet fleet, ClusterFacts facts) implements AutoC
             throw new UsageException("no inventory specified; use -i FILE or -i [USER@]HOST");
         }
         var loaded = RunbookLoader.loadInventory(new CliHostConnector(connections)
-                .attachPasswordProviders(RunbookTargetOptions.buildInventoryRequest(inventories)));
+                .attachCredentials(RunbookTargetOptions.buildInventoryRequest(inventories)));
         var group = loaded.inventory().groups().get(ETCD_GROUP);
         List<InventoryHost> hosts = loaded.inventory().hosts().stream()
                 .filter(host -> group == null

@@ -64,7 +64,7 @@ public final class FactsCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         var terminal = Terminal.forCurrentProcess(output);
         var request = new CliHostConnector(connections)
-                .attachPasswordProviders(RunbookTargetOptions.buildInventoryRequest(inventory.requireInventories()));
+                .attachCredentials(RunbookTargetOptions.buildInventoryRequest(inventory.requireInventories()));
         var selected = RunbookLoader.loadHosts(request, Optional.ofNullable(pattern));
         terminal.printProblems(selected.problems());
         if (selected.problems().stream().anyMatch(Problem::isError)

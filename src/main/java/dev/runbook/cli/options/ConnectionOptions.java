@@ -21,6 +21,18 @@ public final class ConnectionOptions {
     }
 
     @Option(
+            names = {"-u", "--user"},
+            paramLabel = "USER",
+            description = "The login for hosts that have no user in the inventory.")
+    @Nullable
+    String user;
+
+    @Option(
+            names = {"-b", "--become"},
+            description = "Use sudo, unless the inventory or a task disables it.")
+    public boolean become;
+
+    @Option(
             names = "--known-hosts",
             paramLabel = "FILE",
             description =
@@ -128,6 +140,10 @@ public final class ConnectionOptions {
         return simulate;
     }
 
+    public Optional<String> user() {
+        return Optional.ofNullable(user);
+    }
+
     public Optional<Path> privateKey() {
         return Optional.ofNullable(privateKey);
     }
@@ -168,6 +184,10 @@ public final class ConnectionOptions {
      */
     public List<String> toArguments() {
         var arguments = new ArrayList<String>();
+        user().ifPresent(name -> arguments.addAll(List.of("--user", name)));
+        if (become) {
+            arguments.add("--become");
+        }
         knownHosts.forEach(file -> arguments.addAll(List.of("--known-hosts", file.toString())));
         privateKey().ifPresent(file -> arguments.addAll(List.of("--private-key", file.toString())));
         becomePasswordFile().ifPresent(file -> arguments.addAll(List.of("--become-password-file", file.toString())));

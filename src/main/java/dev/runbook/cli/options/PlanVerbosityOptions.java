@@ -2,12 +2,21 @@ package dev.runbook.cli.options;
 
 import picocli.CommandLine.Option;
 
-/** The option that controls how much detail of a plan is shown. */
+/** The options that control how much detail of a plan is shown. */
 public final class PlanVerbosityOptions {
     @Option(
             names = {"-v", "--details"},
             description =
                     "Show every step, batch and action, including unchanged steps. During a run, also show the output"
-                            + " of commands.")
-    public boolean details;
+                            + " of commands. -vv and -vvv do the same.")
+    boolean[] occurrences = {};
+
+    @Option(
+            names = {"-D", "--diff"},
+            description = "Accepted as in Ansible. A plan always shows its diffs.")
+    boolean diff;
+
+    public boolean isDetailed() {
+        return occurrences.length > 0;
+    }
 }

@@ -3,6 +3,7 @@ package dev.runbook.cli.options;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.crypto.AgeDecryptionKeys;
 import dev.runbook.engine.crypto.BackupCryptoException;
+import dev.runbook.engine.language.RunOptions;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.inventory.sops.AgeIdentities;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -59,8 +62,20 @@ public final class RunbookTargetOptions {
     @Nullable
     String unreachable;
 
-    @Option(names = "--tags", paramLabel = "TAG", split = ",", description = "Run only steps with one of these tags.")
+    @Option(
+            names = {"-t", "--tags"},
+            paramLabel = "TAG",
+            split = ",",
+            description = "Run only steps with one of these tags.")
     List<String> tags = new ArrayList<>();
+
+    @Option(names = "--skip-tags", paramLabel = "TAG", split = ",", description = "Skip steps with one of these tags.")
+    List<String> skippedTags = new ArrayList<>();
+
+    @Option(
+            names = "--allow-outage",
+            description = "Allow the tasks of a playbook to make etcd or the Kubernetes API unavailable.")
+    boolean allowsOutage;
 
     /** Returns the runbook's path. A name without a path, such as {@code restore}, resolves to a shipped runbook. */
     public Path runbook() {
@@ -111,7 +126,15 @@ public final class RunbookTargetOptions {
 
     /** Returns whether the command line restricts the hosts or steps. */
     public boolean hasFilters() {
-        return limit != null || unreachable != null || !tags.isEmpty();
+        return limit != null || unreachable != null || buildOptions().hasTagFilter();
+    }
+
+    private RunOptions buildOptions() {
+        return new RunOptions(stripTags(tags), stripTags(skippedTags), allowsOutage);
+    }
+
+    private static Set<String> stripTags(List<String> names) {
+        return names.stream().map(String::strip).collect(Collectors.toSet());
     }
 
     public RunbookLoadRequest buildRequest() {
@@ -120,7 +143,8 @@ public final class RunbookTargetOptions {
 
     /** Builds the request to load the given runbook with the inventories and inputs that these options specify. */
     public RunbookLoadRequest buildRequest(Path file) {
-        return buildRequest(file, inventories(), values, Optional.ofNullable(limit), tags)
+        return buildRequest(file, inventories(), values, Optional.ofNullable(limit), List.of())
+                .with(buildOptions())
                 .withUnreachableHosts(Optional.ofNullable(unreachable));
     }
 

@@ -84,8 +84,7 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
         var nodes = new CliHostConnector(connections);
         var engine = new Engine(RunStore.forDirectory(directory.resolve("state")), nodes, clock);
         var view = new PlanningProgressPrinter(reporting, clock, /* runsProbes= */ false, InventoryCheck.NONE);
-        var complete =
-                nodes.attachPasswordProviders(withInventoriesAndValues(request, request.inventories(), placeholders));
+        var complete = nodes.attachCredentials(withInventoriesAndValues(request, request.inventories(), placeholders));
         return view.handlePlanResult(engine.plan(complete, view), ready -> {
             ready.requireSingleStage("simulate the failures of this file");
             long began = System.nanoTime();
@@ -113,7 +112,7 @@ public final class SimulateFailuresCommand implements Callable<Integer> {
                 inventories,
                 values,
                 request.limit(),
-                request.tags(),
+                request.options(),
                 request.unreachable(),
                 request.environment(),
                 request.sudoPassword());

@@ -36,8 +36,7 @@ record RevertWorkflow(
         if (RunIdentityGenerator.isSimulatedRunId(earlier.runId())) {
             session.connections().simulate(true);
         }
-        var given =
-                new CliHostConnector(session.connections()).attachPasswordProviders(buildRequest(Path.of(""), values));
+        var given = new CliHostConnector(session.connections()).attachCredentials(buildRequest(Path.of(""), values));
         if (earlier.canRevertFromRecords(session.engine().catalog())) {
             return createApplyWorkflow().revert(session.engine(), earlier, given, createSettings());
         }

@@ -110,11 +110,8 @@ final class RenderScheduleCommand implements Callable<Integer> {
             inventories.addAll(clusterInventories.isEmpty() ? List.of() : List.of(clusterInventories.get(index)));
             var loaded = new RunbookLoader(Catalog.installed())
                     .load(RunbookTargetOptions.buildRequest(
-                                    request.runbook(),
-                                    inventories,
-                                    target.values,
-                                    request.limit(),
-                                    List.copyOf(request.tags()))
+                                    request.runbook(), inventories, target.values, request.limit(), List.of())
+                            .with(request.options())
                             .withUnreachableHosts(request.unreachable()));
             switch (loaded) {
                 case RunbookLoadResult.LoadedRunbook ok -> {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,9 +50,18 @@ final class ScheduledCommandLine {
         var arguments = new ArrayList<String>();
         request.limit().ifPresent(limit -> arguments.addAll(List.of("--limit", limit)));
         request.unreachable().ifPresent(hosts -> arguments.addAll(List.of("--unreachable", hosts)));
-        if (!request.tags().isEmpty()) {
+        if (!request.options().tags().isEmpty()) {
             arguments.addAll(List.of(
-                    "--tags", String.join(",", request.tags().stream().sorted().toList())));
+                    "--tags",
+                    String.join(",", request.options().tags().stream().sorted().toList())));
+        }
+        if (!request.options().skippedTags().isEmpty()) {
+            arguments.addAll(List.of(
+                    "--skip-tags",
+                    String.join(",", new TreeSet<>(request.options().skippedTags()))));
+        }
+        if (request.options().allowsOutage()) {
+            arguments.add("--allow-outage");
         }
         if (strict) {
             arguments.add("--strict");

@@ -19,14 +19,14 @@ public final class CommandHelp {
 
     /** The options under each heading. All other options of a command come first, as its common options. */
     private static final List<String> GROUPS = List.of(
-            "Hosts and steps: --limit --tags --unreachable --strict --facts",
+            "Hosts and steps: --limit --tags --skip-tags --allow-outage --unreachable --strict --facts",
             "Objects: --namespace --kind --selector --release --include --exclude --all --skip-unreadable --drop-unknown-fields",
             "Kubernetes API: --kubeconfig --context --wait --allow-other-cluster",
             "Taking over a run: --from-node --take-over --trust-plan --file",
-            "SSH connections: --private-key --known-hosts --accept-new-host-keys --connect-timeout --lost-node-timeout",
+            "SSH connections: --user --become --private-key --known-hosts --accept-new-host-keys --connect-timeout --lost-node-timeout",
             "Passwords: --ask-become-pass --become-password-file --become-password-command --ask-vault-pass --vault-password-file",
             "Backups: --identity --passphrase-file --allowed-signers --encryption-config --no-download",
-            "Output and reports: --json --no-color --timings --html --junit --sarif --summary --metrics",
+            "Output and reports: --json --diff --no-color --timings --html --junit --sarif --summary --metrics",
             "Other options: --debug --help --version");
 
     private static final ResourceBundle EXAMPLES =

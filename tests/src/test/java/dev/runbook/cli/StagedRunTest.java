@@ -192,6 +192,41 @@ class StagedRunTest {
     }
 
     @Test
+    void resumesWithOptionsOfAnsibleThatTheRunWasStartedWith() throws IOException {
+        writeTasks("""
+    - {command: echo, register: first, changed_when: first.rc != 0, tags: a}
+    - {command: echo, register: second, changed_when: second.rc != 0, tags: a}
+    - {copy: {dest: /var/lib/out, content: "{{ ansible_user }} {{ ansible_skip_tags }}"}, tags: a}
+    - {fail: {}, tags: [a, b]}
+    - fail: {}
+    """);
+        write("extra.yml", "{}");
+        var run = killInSecondStage("-u", "ops", "-t", "a", "--skip-tags", "b", "--diff", "-vvv");
+
+        run("resume", run, "-y").expect(ExitCode.DONE);
+
+        assertThat(directory.resolve("disk/out")).hasContent("ops ['b']");
+        // The commands have reported no change, so the revert is complete.
+        run("revert", run, "-y").expect(ExitCode.DONE);
+    }
+
+    @Test
+    void reportsRevertAsPartialIfChangeOfCommandRemains() throws IOException {
+        writeTasks("""
+    - copy: {dest: /var/lib/out, content: x}
+    - command: touch /var/lib/upgraded
+    """);
+        var run = runPlaybook("apply", "-y").expect(ExitCode.DONE).runId();
+
+        assertThat(run("revert", run, "-y").expect(ExitCode.STUCK).toString())
+                .contains("Partly reverted", "touch /var/lib/upgraded");
+
+        assertThat(directory.resolve("disk/out")).doesNotExist();
+        assertThat(run("revert", run, "-y").expect(ExitCode.PREFLIGHT).stderr())
+                .contains("only the changes of commands");
+    }
+
+    @Test
     void suggestsRollbackIfResultsAreDamagedOrElsewhere() throws IOException {
         var run = killAfterHiddenResult();
         var results = directory.resolve("state/runs/" + run + "/results");
@@ -313,19 +348,11 @@ class StagedRunTest {
         return killInSecondStage();
     }
 
-    private String killInSecondStage() {
-        var killed = new CliRunner(directory.resolve("state"))
-                .runAndKillAfter(
-                        SECOND_STAGE_RECORD,
-                        List.of(
-                                "apply",
-                                path("site.yml"),
-                                "-i",
-                                path("inventory.yml"),
-                                "-e",
-                                "@" + path("extra.yml"),
-                                "-y",
-                                "--json"));
+    private String killInSecondStage(String... options) {
+        var arguments = new ArrayList<>(List.of(
+                "apply", path("site.yml"), "-i", path("inventory.yml"), "-e", "@" + path("extra.yml"), "-y", "--json"));
+        arguments.addAll(List.of(options));
+        var killed = new CliRunner(directory.resolve("state")).runAndKillAfter(SECOND_STAGE_RECORD, arguments);
         assertThat(killed.stdout().lines().toList().getLast()).as("%s", killed).contains("stage-planned");
         return killed.runId();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.engine.language.RunOptions;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
@@ -100,7 +101,7 @@ class LoadHintsTest {
                         inventories,
                         values,
                         limit,
-                        tags,
+                        RunOptions.ofTags(tags),
                         Optional.empty(),
                         new InvocationEnvironment(directory, Path.of("/home/me"), "me"),
                         SudoPasswordAvailability.LATER));

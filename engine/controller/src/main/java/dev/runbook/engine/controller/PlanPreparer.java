@@ -160,7 +160,7 @@ final class PlanPreparer {
                     loaded.inventory(),
                     loaded.inputs(),
                     loaded.limit(),
-                    loaded.tags(),
+                    loaded.options(),
                     loaded.unreachable(),
                     List.copyOf(problems));
         }

@@ -181,7 +181,7 @@ public final class PreviousRun {
         var localCall = new RunEvent.RunInvocation(
                         call.runbookFile(),
                         inventories,
-                        call.inputs(),
+                        RecordedArguments.removeLogin(call.inputs()),
                         store.runDirectory(id).toString(),
                         call.runbookSha256(),
                         call.includedSha256(),

@@ -2,9 +2,11 @@ package dev.runbook.engine.controller;
 
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.engine.formats.text.Durations;
+import dev.runbook.engine.language.RunOptions;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.engine.language.RunbookLoadResult;
+import dev.runbook.engine.language.inventory.AnsibleSettings;
 import dev.runbook.engine.language.inventory.InventoryLoader;
 import dev.runbook.engine.language.playbooks.Playbooks;
 import dev.runbook.engine.runtime.journal.RunEvent.RunInvocation;
@@ -24,10 +26,13 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * The arguments of a run in the form in which they are typed, so that a later run can repeat them.
  *
- * @param values the inputs by name, without secrets, and the options {@code --limit} and {@code --tags} if they were
- *     used
+ * @param values the inputs by name, without secrets, and the options that were used, such as {@code --limit}
  */
 record RecordedArguments(Map<String, String> values) {
+    /** The options for the login, with the settings that they stand for. Hosts do not store them, because another operator has another login. */
+    private static final Map<String, String> LOGIN_OPTIONS =
+            Map.of("--user", AnsibleSettings.REMOTE_USER, "--become", AnsibleSettings.BECOME);
+
     static RecordedArguments of(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded) {
         var values = new LinkedHashMap<String, String>();
         loaded.inputs().forEach((name, value) -> {
@@ -35,14 +40,37 @@ record RecordedArguments(Map<String, String> values) {
                 values.put(name, formatValue(value));
             }
         });
+        values.putAll(listConnectionSettings(request));
+        request.limit().ifPresent(limit -> values.put(RunInvocation.LIMIT, limit));
+        if (!request.options().tags().isEmpty()) {
+            values.put(
+                    RunInvocation.TAGS,
+                    String.join(",", new TreeSet<>(request.options().tags())));
+        }
+        if (!request.options().skippedTags().isEmpty()) {
+            values.put(
+                    RunInvocation.SKIP_TAGS,
+                    String.join(",", new TreeSet<>(request.options().skippedTags())));
+        }
+        if (request.options().allowsOutage()) {
+            values.put(RunInvocation.ALLOW_OUTAGE, "true");
+        }
+        return new RecordedArguments(values);
+    }
+
+    /** Returns the values that {@link #addConnectionSettings} reads. */
+    static Map<String, String> listConnectionSettings(RunbookLoadRequest request) {
+        var values = new LinkedHashMap<String, String>();
         if (request.values().contains(Playbooks.ESCALATION)) {
             values.put(RunInvocation.BECOME, "true");
         }
-        request.limit().ifPresent(limit -> values.put(RunInvocation.LIMIT, limit));
-        if (!request.tags().isEmpty()) {
-            values.put(RunInvocation.TAGS, String.join(",", new TreeSet<>(request.tags())));
-        }
-        return new RecordedArguments(values);
+        LOGIN_OPTIONS.forEach((option, variable) -> {
+            var value = request.environment().ansible().get(variable);
+            if (value != null) {
+                values.put(option, value);
+            }
+        });
+        return values;
     }
 
     /** Returns the value for {@link RunInvocation#overriddenInputs}. */
@@ -68,8 +96,7 @@ record RecordedArguments(Map<String, String> values) {
     List<InputArgument> listInputs() {
         return new TreeMap<>(values)
                 .entrySet().stream()
-                        .filter(entry ->
-                                !Set.of(RunInvocation.LIMIT, RunInvocation.TAGS).contains(entry.getKey()))
+                        .filter(entry -> !entry.getKey().startsWith("--"))
                         .map(entry -> toArgument(entry.getKey(), entry.getValue()))
                         .toList();
     }
@@ -83,7 +110,7 @@ record RecordedArguments(Map<String, String> values) {
                 "recorded input");
     }
 
-    /** Adds what the playbook of a run has contributed to its connections: its variables directory, and sudo. */
+    /** Adds what the playbook and the options of a run have contributed to its connections: the variables directory, the login and sudo. */
     static RunbookLoadRequest addConnectionSettings(RunbookLoadRequest request, RunInvocation call) {
         var inventories = new LinkedHashSet<>(request.inventories());
         call.inventories().stream()
@@ -91,15 +118,35 @@ record RecordedArguments(Map<String, String> values) {
                 .filter(InventoryLoader::isVariablesDirectory)
                 .forEach(inventories::add);
         var complete = request.withInventories(List.copyOf(inventories));
+        for (var option : LOGIN_OPTIONS.entrySet()) {
+            var value = call.inputs().get(option.getKey());
+            if (value != null && !request.environment().ansible().containsKey(option.getValue())) {
+                complete = complete.withAnsibleSetting(option.getValue(), value);
+            }
+        }
         return call.inputs().containsKey(RunInvocation.BECOME) ? complete.with(Playbooks.ESCALATION) : complete;
+    }
+
+    /** Returns the values from the plan of a host, which must not choose the login for the other hosts. */
+    static Map<String, String> removeLogin(Map<String, String> values) {
+        var remaining = new LinkedHashMap<>(values);
+        remaining.keySet().removeAll(LOGIN_OPTIONS.keySet());
+        return remaining;
     }
 
     Optional<String> findLimit() {
         return Optional.ofNullable(values.get(RunInvocation.LIMIT));
     }
 
-    Set<String> listTags() {
-        return Optional.ofNullable(values.get(RunInvocation.TAGS))
+    RunOptions toOptions() {
+        return new RunOptions(
+                listTags(RunInvocation.TAGS),
+                listTags(RunInvocation.SKIP_TAGS),
+                values.containsKey(RunInvocation.ALLOW_OUTAGE));
+    }
+
+    private Set<String> listTags(String option) {
+        return Optional.ofNullable(values.get(option))
                 .map(tags -> Set.copyOf(List.of(tags.split(","))))
                 .orElse(Set.of());
     }

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -96,9 +95,7 @@ record RevertRunPreparer(Engine engine, PreviousRun earlier, RunbookLoadRequest 
                 var call = new RunEvent.RunInvocation(
                         earlier.startEvent().call().runbookFile(),
                         inventories,
-                        earlier.startEvent().call().inputs().containsKey("ansible_become")
-                                ? Map.of("ansible_become", "true")
-                                : Map.of(),
+                        RecordedArguments.listConnectionSettings(earlier.completeInventories(request)),
                         identity.artifacts().toString());
                 var needed = RunSecrets.of(plan, call);
                 // The check that follows reports the missing secrets.

@@ -167,7 +167,7 @@ public record RunRepetition(
                 given.inventories(),
                 values,
                 recorded.findLimit(),
-                recorded.listTags(),
+                recorded.toOptions(),
                 given.unreachable(),
                 given.environment(),
                 given.sudoPassword());

@@ -2,6 +2,7 @@ package dev.runbook.engine.controller;
 
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.engine.formats.text.Secrets;
+import dev.runbook.engine.language.RunOptions;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadRequest.InputArgument;
 import dev.runbook.engine.language.RunbookLoadResult;
@@ -23,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
  * What another process needs to load the tasks of a run again, and to notice that they have changed.
  *
  * @param values the arguments of {@code -e}, without the secret inputs of a runbook
+ * @param skippedTags absent, like {@code allowsOutage}, in the file of an older version
  * @param files the SHA-256 of each source file, by absolute path
  * @param inventory see {@link InventoryFingerprint#ofTaskVariables}
  * @param hostFacts the facts with which a runbook was loaded, see {@link HostFactGatherer#copyOutputs}
@@ -35,6 +37,8 @@ record RunSources(
         Set<String> secretInputs,
         Optional<String> limit,
         Set<String> tags,
+        Optional<Set<String>> skippedTags,
+        Optional<Boolean> allowsOutage,
         Optional<String> unreachable,
         Map<String, String> files,
         String inventory,
@@ -69,7 +73,9 @@ record RunSources(
                 values,
                 Secrets.of(loaded.inputs()).values().keySet(),
                 request.limit(),
-                request.tags(),
+                request.options().tags(),
+                Optional.of(request.options().skippedTags()),
+                Optional.of(request.options().allowsOutage()),
                 request.unreachable(),
                 hashFiles(paths),
                 InventoryFingerprint.ofTaskVariables(loaded.inventory()),
@@ -124,7 +130,7 @@ record RunSources(
                 inventories,
                 all,
                 limit,
-                tags,
+                new RunOptions(tags, skippedTags.orElse(Set.of()), allowsOutage.orElse(false)),
                 unreachable,
                 current.environment().withWorkingDirectory(workingDirectory),
                 current.sudoPassword());

@@ -60,7 +60,7 @@ public record RunbookValidator(Catalog catalog) {
                                 loaded.inventory(),
                                 loaded.inputs(),
                                 loaded.limit(),
-                                loaded.tags(),
+                                loaded.options(),
                                 loaded.unreachable(),
                                 loaded.warnings());
                     }

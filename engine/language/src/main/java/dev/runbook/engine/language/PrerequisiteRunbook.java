@@ -5,7 +5,6 @@ import dev.runbook.api.model.SuggestedCommand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * A runbook that creates an input file for another runbook if the user does not provide the file, or sets the input
@@ -31,7 +30,7 @@ public record PrerequisiteRunbook(InputDeclaration input, RunbookLoadRequest req
                                                 value.text(), value.origin(), true))
                                         .toList(),
                                 request.limit(),
-                                Set.of(),
+                                RunOptions.DEFAULT,
                                 request.unreachable(),
                                 request.environment(),
                                 request.sudoPassword())));

@@ -26,7 +26,7 @@ record RunbookInventoryValidator(Consumer<Problem> problems) {
      * connection settings of the selected hosts. The linter reports required steps that have no hosts.
      */
     void checkHosts(
-            RunbookReader.ParsedRunbook parsed, Inventory inventory, Optional<HostPattern> limit, Set<String> tags) {
+            RunbookReader.ParsedRunbook parsed, Inventory inventory, Optional<HostPattern> limit, RunOptions options) {
         Set<HostPattern> all = new LinkedHashSet<>(parsed.patterns());
         // Also check the runbook's top-level host pattern, even if no step inherits it.
         parsed.hosts().ifPresent(all::add);
@@ -41,7 +41,7 @@ record RunbookInventoryValidator(Consumer<Problem> problems) {
             step.findEnclosingRollingUpdateBlock()
                     .ifPresent(block -> checkStepHostsAreInSerialBlock(step, block, inventory));
         }
-        var emptySelection = known ? findEmptySelection(parsed, inventory, limit, tags) : Optional.<Problem>empty();
+        var emptySelection = known ? findEmptySelection(parsed, inventory, limit, options) : Optional.<Problem>empty();
         emptySelection.ifPresentOrElse(
                 problems,
                 () -> parsed.patterns().stream()
@@ -121,7 +121,7 @@ record RunbookInventoryValidator(Consumer<Problem> problems) {
     }
 
     private static Optional<Problem> findEmptySelection(
-            RunbookReader.ParsedRunbook parsed, Inventory inventory, Optional<HostPattern> limit, Set<String> tags) {
+            RunbookReader.ParsedRunbook parsed, Inventory inventory, Optional<HostPattern> limit, RunOptions options) {
         if (limit.isPresent() && limit.get().select(inventory).hosts().isEmpty()) {
             return Optional.of(EmptyHostSelectionErrors.createCommandLineProblem("--limit", limit.get(), inventory));
         }
@@ -130,7 +130,7 @@ record RunbookInventoryValidator(Consumer<Problem> problems) {
                     "the runbook host pattern", parsed.hosts().get(), inventory, limit));
         }
         var steps = parsed.runbook().steps().stream()
-                .filter(step -> step.isSelectedBy(tags))
+                .filter(step -> step.isSelectedBy(options))
                 .toList();
         return !steps.isEmpty() && steps.stream().allMatch(step -> selectsNoHosts(step.hosts(), inventory, limit))
                 ? Optional.of(EmptyHostSelectionErrors.createProblem(
@@ -183,10 +183,18 @@ record RunbookInventoryValidator(Consumer<Problem> problems) {
     }
 
     /** Checks that every tag selects a step, and that no selected step needs the output of an unselected step. */
-    void checkTags(Runbook runbook, Set<String> tags) {
+    void checkTags(Runbook runbook, RunOptions options) {
         Set<String> known = new TreeSet<>();
         runbook.steps().forEach(step -> known.addAll(step.tags()));
-        for (var tag : tags) {
+        if (options.skippedTags().contains(RunOptions.ALWAYS)) {
+            problems.accept(Problem.onCommandLine(
+                    "invalid-value",
+                    "the tag \"always\" cannot be skipped in a runbook",
+                    "give the step a second tag, and skip that tag"));
+        }
+        var named = new TreeSet<>(options.tags());
+        named.addAll(options.skippedTags());
+        for (var tag : named) {
             if (!known.contains(tag)) {
                 problems.accept(Problem.onCommandLine(
                         "unknown-tag",
@@ -196,10 +204,10 @@ record RunbookInventoryValidator(Consumer<Problem> problems) {
         }
         Set<String> excludedIds = new HashSet<>();
         runbook.steps().stream()
-                .filter(step -> !step.isSelectedBy(tags))
+                .filter(step -> !step.isSelectedBy(options))
                 .forEach(step -> step.id().ifPresent(excludedIds::add));
         runbook.steps().stream()
-                .filter(step -> step.isSelectedBy(tags))
+                .filter(step -> step.isSelectedBy(options))
                 .forEach(step -> excludedIds.stream()
                         .filter(id -> isOutputReferencedByStep(step, id))
                         .forEach(id -> problems.accept(Problem.at(

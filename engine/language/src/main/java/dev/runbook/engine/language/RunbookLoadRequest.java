@@ -6,6 +6,7 @@ import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
 import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
 import dev.runbook.engine.language.inventory.vault.AnsibleVaultPasswordProvider;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,6 @@ import java.util.stream.Stream;
  * @param inventories the inventories, merged in this order. If there are none, host patterns are not checked.
  * @param values the {@code -e} values, of which later ones override earlier ones
  * @param limit a host pattern that restricts the hosts of every step
- * @param tags the tags that select steps, or an empty set for all steps
  * @param unreachable a pattern of hosts that are down, in addition to those marked in the inventories
  * @param sudoPassword whether the command line provides a sudo password in addition to the inventories
  */
@@ -27,7 +27,7 @@ public record RunbookLoadRequest(
         List<Path> inventories,
         List<InputArgument> values,
         Optional<String> limit,
-        Set<String> tags,
+        RunOptions options,
         Optional<String> unreachable,
         InvocationEnvironment environment,
         SudoPasswordAvailability sudoPassword) {
@@ -52,18 +52,25 @@ public record RunbookLoadRequest(
             Optional<String> limit,
             Set<String> tags,
             InvocationEnvironment environment) {
-        this(runbook, inventories, values, limit, tags, Optional.empty(), environment, SudoPasswordAvailability.LATER);
+        this(
+                runbook,
+                inventories,
+                values,
+                limit,
+                RunOptions.ofTags(tags),
+                Optional.empty(),
+                environment,
+                SudoPasswordAvailability.LATER);
     }
 
     public RunbookLoadRequest {
         inventories = List.copyOf(inventories);
         values = List.copyOf(values);
-        tags = Set.copyOf(tags);
     }
 
     public RunbookLoadRequest with(RemoteFileResolver files) {
         return new RunbookLoadRequest(
-                runbook, inventories, values, limit, tags, unreachable, environment.with(files), sudoPassword);
+                runbook, inventories, values, limit, options, unreachable, environment.with(files), sudoPassword);
     }
 
     public RunbookLoadRequest with(InputArgument value) {
@@ -72,7 +79,7 @@ public record RunbookLoadRequest(
                 inventories,
                 Stream.concat(values.stream(), Stream.of(value)).toList(),
                 limit,
-                tags,
+                options,
                 unreachable,
                 environment,
                 sudoPassword);
@@ -80,25 +87,39 @@ public record RunbookLoadRequest(
 
     /** Returns a copy of this request to load a runbook, with the input values replaced. */
     public RunbookLoadRequest withValues(List<InputArgument> other) {
-        return new RunbookLoadRequest(runbook, inventories, other, limit, tags, unreachable, environment, sudoPassword);
+        return new RunbookLoadRequest(
+                runbook, inventories, other, limit, options, unreachable, environment, sudoPassword);
     }
 
     public RunbookLoadRequest withInventories(List<Path> other) {
-        return new RunbookLoadRequest(runbook, other, values, limit, tags, unreachable, environment, sudoPassword);
+        return new RunbookLoadRequest(runbook, other, values, limit, options, unreachable, environment, sudoPassword);
     }
 
     public RunbookLoadRequest with(SudoPasswordAvailability password) {
-        return new RunbookLoadRequest(runbook, inventories, values, limit, tags, unreachable, environment, password);
+        return new RunbookLoadRequest(runbook, inventories, values, limit, options, unreachable, environment, password);
     }
 
     public RunbookLoadRequest with(AnsibleVaultPasswordProvider passwords) {
         return new RunbookLoadRequest(
-                runbook, inventories, values, limit, tags, unreachable, environment.with(passwords), sudoPassword);
+                runbook, inventories, values, limit, options, unreachable, environment.with(passwords), sudoPassword);
+    }
+
+    public RunbookLoadRequest with(RunOptions other) {
+        return new RunbookLoadRequest(
+                runbook, inventories, values, limit, other, unreachable, environment, sudoPassword);
+    }
+
+    /** Returns a request with one of Ansible's settings, which is named by its environment variable. */
+    public RunbookLoadRequest withAnsibleSetting(String variable, String value) {
+        var variables = new HashMap<>(environment.ansible());
+        variables.put(variable, value);
+        return new RunbookLoadRequest(
+                runbook, inventories, values, limit, options, unreachable, environment.with(variables), sudoPassword);
     }
 
     public RunbookLoadRequest withUnreachableHosts(Optional<String> unreachable) {
         return new RunbookLoadRequest(
-                runbook, inventories, values, limit, tags, unreachable, environment, sudoPassword);
+                runbook, inventories, values, limit, options, unreachable, environment, sudoPassword);
     }
 
     /** Returns a request whose inventories end with the {@code group_vars} and {@code host_vars} next to the runbook, if there are any. */

@@ -26,13 +26,12 @@ public sealed interface RunbookLoadResult {
             Inventory inventory,
             Map<String, Object> inputs,
             Optional<HostPattern> limit,
-            Set<String> tags,
+            RunOptions options,
             Set<String> unreachable,
             List<Problem> warnings)
             implements RunbookLoadResult {
         public LoadedRunbook {
             inputs = Collections.unmodifiableMap(new LinkedHashMap<>(inputs));
-            tags = Set.copyOf(tags);
             unreachable = Collections.unmodifiableSet(new LinkedHashSet<>(unreachable));
             warnings = List.copyOf(warnings);
         }
@@ -40,7 +39,7 @@ public sealed interface RunbookLoadResult {
         /** Returns the runbook steps that match the tags on the command line, in order. */
         public List<Step> selectedSteps() {
             return runbook.steps().stream()
-                    .filter(step -> step.isSelectedBy(tags))
+                    .filter(step -> step.isSelectedBy(options))
                     .toList();
         }
 

@@ -68,7 +68,7 @@ public final class RunbookLoader {
                         read.get().runbook().play().isPresent() ? loaded.inventory() : inventory,
                         loaded.inputs(),
                         loaded.limit(),
-                        loaded.tags(),
+                        loaded.options(),
                         loaded.unreachable(),
                         problems);
     }
@@ -173,18 +173,18 @@ public final class RunbookLoader {
             }
             var checks = new RunbookInventoryValidator(found::add);
             if (!request.inventories().isEmpty() && isInventoryComplete(inventory, inventoryProblems)) {
-                checks.checkHosts(parsed, inventory, limit, request.tags());
+                checks.checkHosts(parsed, inventory, limit, request.options());
             }
             if (found.stream().noneMatch(Problem::isError)
                     && parsed.runbook().steps().stream().noneMatch(AnsibleContent::includesTasks)) {
-                checks.checkTags(parsed.runbook(), request.tags());
+                checks.checkTags(parsed.runbook(), request.options());
             }
         });
         var unreachable = findUnreachableHosts(inventory, request.unreachable(), found::add);
         if (!request.inventories().isEmpty() && found.stream().noneMatch(Problem::isError)) {
             read.ifPresent(it -> new RunbookInventoryValidator(found::add)
                     .checkRequiredHosts(new RunbookLoadResult.LoadedRunbook(
-                            it.runbook(), inventory, it.inputs(), limit, request.tags(), unreachable, List.of())));
+                            it.runbook(), inventory, it.inputs(), limit, request.options(), unreachable, List.of())));
         }
         boolean mayHaveSecrets = read.map(parsed ->
                         parsed.runbook().inputs().stream().anyMatch(input -> input.type() == ValueType.SECRET))
@@ -194,7 +194,7 @@ public final class RunbookLoader {
                 .toList();
         return new LoadOutcome(
                 read.map(it -> new RunbookLoadResult.LoadedRunbook(
-                        it.runbook(), inventory, it.inputs(), limit, request.tags(), unreachable, problems)),
+                        it.runbook(), inventory, it.inputs(), limit, request.options(), unreachable, problems)),
                 problems);
     }
 

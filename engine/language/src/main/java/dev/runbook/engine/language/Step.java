@@ -58,10 +58,16 @@ public record Step(
 
     /**
      * Returns whether the tags select this step. As in Ansible, an empty set selects all steps, and a step tagged
-     * {@code always} is always selected.
+     * {@code always} is selected unless another of its tags is skipped.
      */
-    public boolean isSelectedBy(Set<String> selected) {
-        return selected.isEmpty() || tags.contains("always") || !Collections.disjoint(tags, selected);
+    public boolean isSelectedBy(RunOptions options) {
+        for (var tag : tags) {
+            if (!tag.equals(RunOptions.ALWAYS) && options.skippedTags().contains(tag)) {
+                return false;
+            }
+        }
+        var selected = options.tags();
+        return selected.isEmpty() || tags.contains(RunOptions.ALWAYS) || !Collections.disjoint(tags, selected);
     }
 
     /** Returns the block with a {@code serial} key that encloses this step, if any. */

@@ -101,7 +101,7 @@ public class LoadCasesTest {
                 inventories,
                 values,
                 limit,
-                tags,
+                RunOptions.ofTags(tags),
                 Optional.empty(),
                 new InvocationEnvironment(
                                 directory,

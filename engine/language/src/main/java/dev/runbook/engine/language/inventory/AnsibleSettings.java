@@ -23,6 +23,12 @@ import java.util.stream.Stream;
 
 /** Ansible's connection settings from the environment and {@code ansible.cfg}. Host variables take precedence. */
 public final class AnsibleSettings {
+    /** The environment variable with the login of the hosts that have no {@code ansible_user}. */
+    public static final String REMOTE_USER = "ANSIBLE_REMOTE_USER";
+
+    /** The environment variable that enables sudo unless a host or a task disables it. */
+    public static final String BECOME = "ANSIBLE_BECOME";
+
     private static final String VAULT_PASSWORD_SETTING = "defaults.vault_password_file";
     private static final List<String> IGNORE_EXTENSIONS_SETTINGS =
             List.of("inventory.ignore_extensions", "defaults.inventory_ignore_extensions");
@@ -56,14 +62,13 @@ public final class AnsibleSettings {
             Map.entry("defaults.roles_path", "ANSIBLE_ROLES_PATH"),
             Map.entry("defaults.collections_path", "ANSIBLE_COLLECTIONS_PATH"),
             Map.entry("defaults.ansible_managed", "ANSIBLE_MANAGED"),
+            Map.entry("defaults.remote_user", REMOTE_USER),
             Map.entry("defaults.gathering", "ANSIBLE_GATHERING"),
             Map.entry("defaults.hash_behaviour", "ANSIBLE_HASH_BEHAVIOUR"),
             Map.entry("defaults.private_role_vars", "ANSIBLE_PRIVATE_ROLE_VARS"),
-            Map.entry("defaults.inject_facts_as_vars", "ANSIBLE_INJECT_FACT_VARS"),
             Map.entry("defaults.precedence", "ANSIBLE_PRECEDENCE"),
             Map.entry("defaults.playbook_vars_root", "ANSIBLE_PLAYBOOK_VARS_ROOT"),
             Map.entry("defaults.executable", "ANSIBLE_EXECUTABLE"),
-            Map.entry("defaults.fact_caching", "ANSIBLE_CACHE_PLUGIN"),
             Map.entry("defaults.vars_plugins_enabled", "ANSIBLE_VARS_ENABLED"),
             Map.entry("tags.run", "ANSIBLE_RUN_TAGS"),
             Map.entry("tags.skip", "ANSIBLE_SKIP_TAGS"));

@@ -78,7 +78,7 @@ final class LintFindingSuppressor {
      * filter the runbook. It is also false if the presence or absence of an inventory disables the rule.
      */
     private boolean wasRuleFullyEvaluated(RunbookLintRule rule) {
-        var isUnfiltered = loaded.tags().isEmpty() && loaded.limit().isEmpty();
+        var isUnfiltered = !loaded.options().hasTagFilter() && loaded.limit().isEmpty();
         // Never report a suppression of the "no hosts selected" rule as unused. The suppression may be needed with a
         // different inventory, in which the step has no hosts.
         return isUnfiltered

@@ -6,6 +6,7 @@ import dev.runbook.engine.formats.ssh.HostConnectionConfig;
 import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.language.Concealment;
+import dev.runbook.engine.language.RunOptions;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
@@ -33,7 +34,7 @@ final class Expansion {
     final Catalog catalog;
     final RunIdentity run;
     final DynamicInventory dynamicInventory = new DynamicInventory(this);
-    final Set<String> tags;
+    final RunOptions options;
     final PlaybookFiles files;
     final Stages stages;
     final HostReader reader;
@@ -89,7 +90,7 @@ final class Expansion {
         this.run = run;
         this.taskListener = taskListener;
         inventory = loaded.inventory();
-        tags = loaded.tags();
+        options = loaded.options();
         isEscalated = request.values().contains(Playbooks.ESCALATION);
 
         var steps = loaded.runbook().steps();
@@ -211,7 +212,7 @@ final class Expansion {
                 loaded.inventory(),
                 loaded.inputs(),
                 loaded.limit(),
-                tags,
+                options,
                 loaded.unreachable(),
                 warnings);
     }

@@ -185,7 +185,7 @@ final class PlayRun {
     /** Runs a step of a runbook on those of its hosts that have reached it. A role sees them as the hosts of its play. */
     private void runStep(PlayNode.RunbookStep node, List<HostState> reached) {
         var step = node.source().step();
-        if (!step.isSelectedBy(expansion.tags)) {
+        if (!step.isSelectedBy(expansion.options)) {
             return;
         }
         var all = play.hosts;
@@ -518,16 +518,7 @@ final class PlayRun {
                 .flatMap(value -> CommandModules.splitList(value).stream())
                 .map(String::strip)
                 .collect(Collectors.toSet());
-        var wanted = expansion.tags;
-        return isInHandler
-                || task.findOwnSource().isPresent()
-                || tags.contains("always")
-                || !Collections.disjoint(tags, wanted)
-                || (wanted.contains("untagged") && tags.isEmpty())
-                || (!tags.contains("never")
-                        && (wanted.isEmpty()
-                                || wanted.contains("all")
-                                || (wanted.contains("tagged") && !tags.isEmpty())));
+        return isInHandler || task.findOwnSource().isPresent() || expansion.options.selectsTask(tags);
     }
 
     /** Runs a task, or a handler with the notification of each host. */

@@ -33,18 +33,18 @@ import java.util.stream.Stream;
 
 /** Finds and reads the files of a playbook by Ansible's search rules. Methods throw {@link JinjaException}. */
 final class PlaybookFiles {
-    /** The values of {@code ansible.cfg} that give the same result as the default. */
+    /** The values that give the same result as the default, for the settings that are not implemented. */
     private static final Map<String, String> DEFAULT_SETTINGS = Map.of(
             "defaults.hash_behaviour", "replace",
-            "defaults.private_role_vars", "(?i)false|no|0",
-            "defaults.inject_facts_as_vars", "(?i)true|yes|1",
+            "defaults.private_role_vars", "(?i)false|no|off|0",
             "defaults.playbook_vars_root", "top",
-            "defaults.executable", "/bin/sh",
-            "defaults.fact_caching", "memory",
-            "defaults.ansible_managed", "[^{%]*",
+            "defaults.executable", "((/usr)?/bin/)?sh",
             "defaults.gathering", "implicit|smart|explicit",
-            "defaults.roles_path", ".*",
-            "defaults.collections_path", ".*");
+            "defaults.precedence",
+                    "all_inventory, *groups_inventory, *all_plugins_inventory, *all_plugins_play, *groups_plugins_inventory, *groups_plugins_play",
+            "defaults.vars_plugins_enabled", "(ansible\\.builtin\\.)?host_group_vars",
+            "tags.run", "|all",
+            "tags.skip", "");
 
     /** The destination of a step that may write any file. */
     static final Path ANYWHERE = Path.of("/");
@@ -75,7 +75,7 @@ final class PlaybookFiles {
         this.problems = problems;
         settings = AnsibleSettings.readPlaybookSettings(environment);
         settings.forEach((name, value) -> {
-            if (!value.text().matches(DEFAULT_SETTINGS.getOrDefault(name, ""))) {
+            if (!value.text().matches(DEFAULT_SETTINGS.getOrDefault(name, "(?s).*"))) {
                 problems.accept(Problem.at(
                         value.position(),
                         "ansible-construct",
@@ -87,6 +87,17 @@ final class PlaybookFiles {
 
     Optional<String> findSetting(String name) {
         return Optional.ofNullable(settings.get("defaults." + name)).map(Scalar::text);
+    }
+
+    /** Returns the value of {@code ansible_managed}. A setting with placeholders matters only to a task that reads the value. */
+    String getManagedComment() {
+        var text = findSetting("ansible_managed").orElse("Ansible managed");
+        if (text.contains("{") || text.contains("%")) {
+            throw Refusals.unsupported(
+                    "a placeholder in the setting ansible_managed",
+                    "use a plain text, or define the variable `ansible_managed`");
+        }
+        return text;
     }
 
     /** Returns the YAML files that have been read. */

@@ -315,8 +315,10 @@ final class TaskScope implements PrivateValues {
             case "ansible_version" ->
                 Map.of("full", "2.20.3", "string", "2.20.3", "major", 2L, "minor", 20L, "revision", 3L);
             case "ansible_run_tags" ->
-                expansion.tags.isEmpty() ? List.of("all") : List.copyOf(new TreeSet<>(expansion.tags));
-            case "ansible_skip_tags" -> List.of();
+                expansion.options.tags().isEmpty()
+                        ? List.of("all")
+                        : List.copyOf(new TreeSet<>(expansion.options.tags()));
+            case "ansible_skip_tags" -> List.copyOf(new TreeSet<>(expansion.options.skippedTags()));
             case "ansible_play_hosts_all" ->
                 play.hosts.stream().map(HostState::name).toList();
             case "ansible_play_hosts" -> listRemainingHosts(play.hosts);
@@ -372,7 +374,9 @@ final class TaskScope implements PrivateValues {
                     case ControllerReads.VARIABLE -> new ControllerReads(this, Optional.empty());
                     case "lookup", "query", "q" -> new Lookups(this).createFunction(!name.equals("lookup"));
                     case "ansible_failed_task", "ansible_failed_result" -> orUndefined(name, Optional.empty());
-                    case "ansible_managed" -> expansion.files.findSetting(name).orElse("Ansible managed");
+                    case "ansible_managed" -> expansion.files.getManagedComment();
+                    case "ansible_user" ->
+                        expansion.files.findSetting("remote_user").orElse(null);
                     case "ansible_connection" -> state.host.isImplicitLocalhost() ? "local" : "ssh";
                     default -> null;
                 });

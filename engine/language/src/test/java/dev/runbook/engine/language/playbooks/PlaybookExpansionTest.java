@@ -215,6 +215,29 @@ class PlaybookExpansionTest {
     }
 
     @Test
+    void reportsOneCauseOnce() throws Exception {
+        expand(PLAY + "    - {name: First, zfs: {}}\n" + "    - zfs: {}\n".repeat(9) + "    - zpool: {}");
+
+        assertThat(problems).hasSize(2);
+        assertThat(problems.getFirst().summary()).contains("zfs", "also at runbook.yml:5", "and 6 more");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            fact_caching = jsonfile  | inventory_hostname | 0
+            ansible_managed = {file} | inventory_hostname | 0
+            ansible_managed = {file} | ansible_managed    | 1
+            hash_behaviour = merge   | inventory_hostname | 1
+            """)
+    void refusesOnlySettingThatWouldChangeResult(String setting, String variable, int errors) throws Exception {
+        write("ansible.cfg", "[defaults]\n" + setting);
+
+        expand(PLAY + "    - command: echo {{ " + variable + " }}");
+
+        assertThat(problems).filteredOn(Problem::isError).hasSize(errors);
+    }
+
+    @Test
     void warnsOfKeywordsWithoutEffect() throws Exception {
         expand("- {hosts: a, max_fail_percentage: 30, force_handlers: true, strategy: free, ignore_unreachable: true}");
 

@@ -87,10 +87,12 @@ public sealed interface RunEvent {
             Optional<List<String>> overriddenInputs) {
         public static final String LIMIT = "--limit";
         public static final String TAGS = "--tags";
+        public static final String SKIP_TAGS = "--skip-tags";
+        public static final String ALLOW_OUTAGE = "--allow-outage";
         public static final String BECOME = "ansible_become";
 
-        /** The keys of {@link #inputs} that are not inputs of the runbook. Hosts store only these values. */
-        static final Set<String> OPTIONS = Set.of(LIMIT, TAGS, BECOME);
+        /** The keys of {@link #inputs} whose values the hosts store. None is an input of the runbook. */
+        static final Set<String> OPTIONS = Set.of(LIMIT, TAGS, SKIP_TAGS, ALLOW_OUTAGE, BECOME);
 
         public RunInvocation(
                 String runbookFile,

@@ -9,12 +9,14 @@ import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
+import dev.runbook.engine.language.RunOptions;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.Step;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * An extension that checks or amends every plan, including the steps of other plugins. The methods are declared in the
@@ -52,8 +54,15 @@ public interface PlanRule {
         return (_, _) -> 0;
     }
 
+    /**
+     * Returns a function that amends each action of a step, once the actions of all of its hosts are known.
+     */
+    default Optional<UnaryOperator<Action>> createActionAdjuster(Step source, PendingStep step, RunOptions options) {
+        return Optional.empty();
+    }
+
     /** Returns the problems with a step. A rolling step is checked once for each host. */
-    default List<Problem> checkStep(Step source, PendingStep step) {
+    default List<Problem> checkStep(Step source, PendingStep step, RunOptions options) {
         return List.of();
     }
 

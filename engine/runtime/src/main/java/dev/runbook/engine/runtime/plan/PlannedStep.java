@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -115,6 +116,11 @@ public record PlannedStep(
         var changed = new LinkedHashMap<>(hosts);
         changed.computeIfPresent(host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers()));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
+    }
+
+    PlannedStep mapActions(UnaryOperator<Action> adjuster) {
+        return mapHosts((_, plan) -> new HostPlan(
+                plan.actions().stream().map(adjuster).toList(), plan.notes(), plan.diffs(), plan.triggers()));
     }
 
     PlannedStep withoutDiffs() {

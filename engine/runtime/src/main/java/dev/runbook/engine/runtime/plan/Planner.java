@@ -205,8 +205,8 @@ public final class Planner {
             }
             previousWasFileStep = fileStep;
             previousWasFree = free;
-            for (var part : rolling ? planned.splitByHost(orderHosts(rules, pending)) : List.of(planned)) {
-                applyRules(step, part, nodes);
+            for (var proposed : rolling ? planned.splitByHost(orderHosts(rules, pending)) : List.of(planned)) {
+                var part = applyRules(step, proposed, nodes);
                 steps.add(part);
                 recordPlacements(step, part, scopes);
                 if (part.canStopRollback()
@@ -291,17 +291,22 @@ public final class Planner {
         }
     }
 
-    private void applyRules(Step step, PlannedStep planned, Map<String, PredictedHostState> nodes) {
-        var actions = planned.actionsByHost();
+    private PlannedStep applyRules(Step step, PlannedStep proposed, Map<String, PredictedHostState> nodes) {
+        var planned = proposed;
+        var actions = proposed.actionsByHost();
         for (var rule : rules) {
             var pending = new PlanRule.PendingStep(facts, predicted, nodes, actions);
+            planned = rule.createActionAdjuster(step, pending, loaded.options())
+                    .map(planned::mapActions)
+                    .orElse(planned);
             if (!refused) {
-                var found = rule.checkStep(step, pending);
+                var found = rule.checkStep(step, pending, loaded.options());
                 found.forEach(this::reportProblem);
                 refused = found.stream().anyMatch(Problem::isError);
             }
             predicted = rule.predictFacts(pending);
         }
+        return planned;
     }
 
     /** Returns the order in which a serial block changes the hosts that have the given facts. */

@@ -8,17 +8,21 @@ import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
+import dev.runbook.engine.language.RunOptions;
 import dev.runbook.engine.language.Step;
+import dev.runbook.engine.language.StepWhenCondition;
 import dev.runbook.engine.runtime.plan.PlanRule;
 import dev.runbook.etcd.cluster.etcdctl.MembershipAction;
 import dev.runbook.etcd.cluster.facts.ClusterFacts;
 import dev.runbook.etcd.cluster.facts.ControlPlaneService;
 import dev.runbook.etcd.cluster.planning.ControlPlaneContext;
+import dev.runbook.etcd.cluster.planning.ControlPlaneStep;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Orders and checks the steps of every plugin, so that etcd keeps its quorum and an API server stays available. */
 public final class AvailabilityRule implements PlanRule {
@@ -56,13 +60,31 @@ public final class AvailabilityRule implements PlanRule {
                 .orElse(PlanRule.super.orderHosts(step));
     }
 
+    /** Hosts that stop together must not wait for each other to be healthy. */
     @Override
-    public List<Problem> checkStep(Step source, PendingStep step) {
+    public Optional<UnaryOperator<Action>> createActionAdjuster(Step source, PendingStep step, RunOptions options) {
+        boolean beginsOutage = choosePolicy(source, options) == OutagePolicy.ALLOWED
+                && createCheck(step)
+                        .filter(ControlPlaneAvailabilityCheck::causesOutage)
+                        .isPresent();
+        return beginsOutage ? Optional.of(RollingRestart::waiveCheckOfOtherHosts) : Optional.empty();
+    }
+
+    private static OutagePolicy choosePolicy(Step source, RunOptions options) {
+        boolean isTask = source.when().orElse(null) instanceof StepWhenCondition.TaskCondition;
+        if (!isTask || source.call().type() instanceof ControlPlaneStep) {
+            return OutagePolicy.NEEDS_STOP_STEP;
+        }
+        return options.allowsOutage() ? OutagePolicy.ALLOWED : OutagePolicy.NEEDS_OPTION;
+    }
+
+    @Override
+    public List<Problem> checkStep(Step source, PendingStep step, RunOptions options) {
         if (source.call().type().hasRole(StepExecutionRole.DECLARES_OUTAGE)) {
             return List.of();
         }
         return createCheck(step)
-                .map(check -> check.findAvailabilityProblems(source.name()))
+                .map(check -> check.findAvailabilityProblems(source.name(), choosePolicy(source, options)))
                 .orElse(List.of());
     }
 

@@ -65,7 +65,7 @@ public record ControlPlaneAvailabilityCheck(
      * Returns errors if the named step would lose etcd quorum or the last API server, and warnings for downtime that a
      * cluster of this size cannot avoid. All hosts of the step are assumed to act at the same time.
      */
-    public List<Problem> findAvailabilityProblems(String name) {
+    List<Problem> findAvailabilityProblems(String name, OutagePolicy policy) {
         if (actions.isEmpty()) {
             return List.of();
         }
@@ -84,14 +84,21 @@ public record ControlPlaneAvailabilityCheck(
             }
         }
         if (problems.isEmpty() && !before.areAllApiServersStopped()) {
-            findAvailabilityLoss(name, ETCD)
-                    .or(() -> findAvailabilityLoss(name, API_SERVER))
+            findAvailabilityLoss(name, ETCD, policy)
+                    .or(() -> findAvailabilityLoss(name, API_SERVER, policy))
                     .ifPresent(problems::add);
         }
         return problems;
     }
 
-    private Optional<Problem> findAvailabilityLoss(String name, ControlPlaneService service) {
+    /** Returns whether the step leaves etcd without quorum, or the cluster without an API server. */
+    boolean causesOutage() {
+        return Arrays.stream(ControlPlaneService.values())
+                .anyMatch(service ->
+                        findAvailabilityLoss("", service, OutagePolicy.ALLOWED).isPresent());
+    }
+
+    private Optional<Problem> findAvailabilityLoss(String name, ControlPlaneService service, OutagePolicy policy) {
         var interrupted = findHostsWithMatchingDisruption(service, ServiceDisruptionTracker::interrupts);
         var stopped =
                 findHostsWithMatchingDisruption(service, impact -> impact.interrupts() && !impact.restartsService());
@@ -124,7 +131,23 @@ public record ControlPlaneAvailabilityCheck(
                                 == before.countHealthyInstancesExcept(service, Set.of()))
                 .toList();
         var details = unhealthy.isEmpty() ? "" : " (not known to be healthy: " + String.join(", ", unhealthy) + ")";
-        var hint = buildHint(service, !unhealthy.isEmpty(), !stopped.isEmpty());
+        if (policy == OutagePolicy.ALLOWED) {
+            return Optional.of(Problem.onCommandLine(
+                            service == ETCD ? DowntimeCodes.ETCD_DOWNTIME : DowntimeCodes.API_DOWNTIME,
+                            "outage: " + action + details + ", so "
+                                    + (service == ETCD ? "etcd and the Kubernetes API are" : "the Kubernetes API is")
+                                    + " unavailable until "
+                                    + (stopped.isEmpty()
+                                            ? "the restart has finished"
+                                            : "a later task starts the service"),
+                            stopped.isEmpty()
+                                    ? ""
+                                    : "if a failure stops the rollback at a command without an undo, the service stays stopped")
+                    .asWarning());
+        }
+        var hint = policy == OutagePolicy.NEEDS_OPTION
+                ? buildHintForTask(service, !unhealthy.isEmpty())
+                : buildHint(service, !unhealthy.isEmpty(), !stopped.isEmpty());
         return Optional.of(
                 switch (service) {
                     case ETCD ->
@@ -139,6 +162,16 @@ public record ControlPlaneAvailabilityCheck(
                         Problem.onCommandLine(
                                 "api-would-be-lost", action + ", which leaves no API server available" + details, hint);
                 });
+    }
+
+    private String buildHintForTask(ControlPlaneService service, boolean hasUnhealthyHosts) {
+        var accept = "if the outage is intended, pass --allow-outage";
+        if (before.countServiceInstances(service)
+                > before.listHostsWithService(service).size()) {
+            return accept
+                    + ". Hosts outside the run are not counted as healthy, so otherwise run the play on all hosts, and select hosts with `when`";
+        }
+        return hasUnhealthyHosts ? accept + ". Otherwise, repair the unhealthy hosts first" : accept;
     }
 
     private String buildHint(ControlPlaneService service, boolean hasUnhealthyHosts, boolean stops) {

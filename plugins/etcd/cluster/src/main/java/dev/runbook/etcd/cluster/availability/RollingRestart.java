@@ -98,6 +98,21 @@ public final class RollingRestart {
         return new RollingRestart(context, List.of(), Set.of()).createSafetyCheckBeforeServiceStop(ETCD, FORWARD);
     }
 
+    /** Turns a wait for the health of the other hosts into one that passes at once. Returns any other action unchanged. */
+    static Action waiveCheckOfOtherHosts(Action action) {
+        if (!(action instanceof WaitForProbeAction wait)) {
+            return action;
+        }
+        return switch (wait.probe()) {
+            case QuorumSafetyProbe quorum ->
+                new WaitForProbeAction(
+                        new QuorumSafetyProbe(quorum.member(), List.of(), 0), wait.deadline(), wait.direction());
+            case ApiServerRedundancyProbe(var own, var _) ->
+                new WaitForProbeAction(new ApiServerRedundancyProbe(own, List.of()), wait.deadline(), wait.direction());
+            case Probe _ -> action;
+        };
+    }
+
     private List<Action> buildActions() {
         var interrupted = findAvailableServices(
                 service -> computeServiceDisruption(service).interrupts() || declared.contains(service));

@@ -290,7 +290,7 @@ class AvailabilityTest {
                 new PlannedStep(0, "New", "new-type", Set.of(), hosts, false, true).actionsByHost());
 
         assertThat(check.needsRollingRestart()).isTrue();
-        assertThat(check.findAvailabilityProblems("New"))
+        assertThat(check.findAvailabilityProblems("New", OutagePolicy.NEEDS_STOP_STEP))
                 .extracting(Problem::code)
                 .containsOnly("unchecked-restart");
     }

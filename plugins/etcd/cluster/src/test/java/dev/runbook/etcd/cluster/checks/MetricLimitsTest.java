@@ -3,6 +3,7 @@ package dev.runbook.etcd.cluster.checks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.language.RunOptions;
 import dev.runbook.engine.language.RunbookLoadRequest;
 import dev.runbook.engine.language.RunbookLoadResult;
 import dev.runbook.engine.language.RunbookLoader;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +35,7 @@ class MetricLimitsTest {
                         List.of(Path.of("inventory.yml")),
                         List.of(),
                         Optional.empty(),
-                        Set.of(),
+                        RunOptions.DEFAULT,
                         Optional.empty(),
                         new InvocationEnvironment(directory, Path.of("/home/me"), "me"),
                         SudoPasswordAvailability.LATER));
