@@ -99,7 +99,6 @@ record PathPredictor(PredictedHostState host, String path) {
     }
 
     private PathPrediction predictWrite(WriteOptions options, RequestedFileAttributes requested, PathState file) {
-
         var created = file.withAttributes(requested.applyTo(NEW_FILE));
         return resolve("write", false, created, found -> {
             if (options.keepsExisting() && !(found.state() instanceof PathState.AbsentPath)) {

@@ -16,10 +16,10 @@ import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Finds out whether paths are up to date when the predicted state lacks their content, as for private files and
@@ -147,13 +147,22 @@ final class PathComparison {
                 || !found.equals(PathResolution.resolve(initial, path, true))) {
             return false;
         }
-        Predicate<String> affectsPath = changed -> overlaps(changed, found.path())
-                || (found.state() instanceof PathState.Directory && mayShareInodes(initial, changed));
+        var changedPaths = state.files().changedPaths();
+        var relevant = new ArrayList<String>();
+        if (found.state() instanceof PathState.Directory) {
+            relevant.addAll(changedPaths);
+            relevant.addAll(state.paths().keySet());
+            relevant.removeIf(other -> !overlaps(other, found.path()) && !mayShareInodes(initial, other));
+        } else {
+            // Nothing is below a file, so only the file and its parents count.
+            for (int end = found.path().length(); end >= 0; end = found.path().lastIndexOf('/', end - 1)) {
+                relevant.add(found.path().substring(0, end));
+            }
+        }
         // Other actions change the predicted paths without being listed.
-        return state.files().changedPaths().stream().noneMatch(affectsPath)
-                && state.paths().keySet().stream()
-                        .filter(affectsPath)
-                        .allMatch(other -> state.findPathState(other).equals(initial.findPathState(other)));
+        return relevant.stream()
+                .allMatch(other -> !changedPaths.contains(other)
+                        && state.findPathState(other).equals(initial.findPathState(other)));
     }
 
     private static boolean overlaps(String first, String second) {

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,8 @@ public final class Inventory {
 
     /** The position of each host in {@link #hosts}, by name. */
     private final Map<String, Integer> positions = new LinkedHashMap<>();
+
+    private final Map<Record, Set<String>> selections = new ConcurrentHashMap<>();
 
     public Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> groups) {
         this(hosts, groups, Optional.empty());
@@ -78,6 +83,12 @@ public final class Inventory {
             found.add(InventoryHost.IMPLICIT_LOCALHOST);
         }
         return List.copyOf(found);
+    }
+
+    /** Returns the names of the hosts that a pattern selects. An inventory never changes, so it searches only once. */
+    public Set<String> selectNamesOnce(Record pattern, Supplier<List<InventoryHost>> search) {
+        return selections.computeIfAbsent(
+                pattern, _ -> search.get().stream().map(InventoryHost::name).collect(Collectors.toUnmodifiableSet()));
     }
 
     /** Returns the hosts of a group and its descendants, or an empty list if the group does not exist. */

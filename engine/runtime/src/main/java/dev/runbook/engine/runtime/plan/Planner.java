@@ -256,7 +256,12 @@ public final class Planner {
     private Map<String, PredictedHostState> collectStates(ScheduledStep scheduled) {
         var selected = new HashMap<String, PredictedHostState>();
         for (var host : scheduled.hosts()) {
-            selected.computeIfAbsent(scheduled.findTargetHost(host).name(), states::get);
+            var target = scheduled.findTargetHost(host).name();
+            var state = states.get(target);
+            // An unreachable delegate has no state.
+            if (state != null) {
+                selected.put(target, state);
+            }
         }
         return selected;
     }

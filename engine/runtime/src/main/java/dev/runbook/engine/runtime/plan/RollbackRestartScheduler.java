@@ -640,9 +640,8 @@ public final class RollbackRestartScheduler {
     }
 
     private PredictedHostState getStateBefore(int step, String host) {
-        return states.computeIfAbsent(host, this::predictStates)
-                .floorEntry(step)
-                .getValue();
+        var predicted = states.computeIfAbsent(host, this::predictStates);
+        return Objects.requireNonNull(predicted.floorEntry(step)).getValue();
     }
 
     private NavigableMap<Integer, PredictedHostState> predictStates(String host) {

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /**
@@ -67,13 +68,20 @@ record ScheduledStep(
             var block = steps.get(from).findEnclosingRollingUpdateBlock();
             to = from + 1;
             if (block.isEmpty()) {
-                scheduled.addAll(scheduleStep(
-                        loaded, from, steps.get(from), facts.hosts().keySet(), "", Set.of()));
+                var hosts = keepNamed(
+                        loaded.selectHostsOf(steps.get(from)), facts.hosts().keySet());
+                scheduled.addAll(scheduleStep(loaded, from, steps.get(from), hosts, "", Set.of()));
                 continue;
             }
             while (to < steps.size()
                     && steps.get(to).findEnclosingRollingUpdateBlock().equals(block)) {
                 to++;
+            }
+            var namesByStep = new ArrayList<Set<String>>();
+            for (var step : steps.subList(from, to)) {
+                namesByStep.add(loaded.selectHostsOf(step).stream()
+                        .map(InventoryHost::name)
+                        .collect(Collectors.toSet()));
             }
             for (var batch : divideHostsIntoBatches(block.get(), loaded, facts, batchOrder)) {
                 var suffix = " [" + String.join(", ", batch) + "]";
@@ -81,14 +89,18 @@ record ScheduledStep(
                     var roles = position == from
                             ? Set.of(StepExecutionRole.SERIAL, StepExecutionRole.BEGINS_BATCH)
                             : Set.of(StepExecutionRole.SERIAL);
-                    for (var each :
-                            scheduleStep(loaded, position, steps.get(position), Set.copyOf(batch), suffix, roles)) {
+                    var hosts = keepNamed(loaded.inventory().findHosts(batch), namesByStep.get(position - from));
+                    for (var each : scheduleStep(loaded, position, steps.get(position), hosts, suffix, roles)) {
                         scheduled.add(each.inBatch(from, batch));
                     }
                 }
             }
         }
         return scheduled;
+    }
+
+    private static List<InventoryHost> keepNamed(List<InventoryHost> hosts, Set<String> names) {
+        return hosts.stream().filter(host -> names.contains(host.name())).toList();
     }
 
     /** Divides the hosts of a serial block into batches. */
@@ -107,12 +119,9 @@ record ScheduledStep(
             RunbookLoadResult.LoadedRunbook loaded,
             int position,
             Step step,
-            Set<String> allowedHosts,
+            List<InventoryHost> hosts,
             String batchSuffix,
             Set<StepExecutionRole> batchRoles) {
-        var hosts = loaded.selectHostsOf(step).stream()
-                .filter(host -> allowedHosts.contains(host.name()))
-                .toList();
         // A checkpoint applies to the whole run, so it ignores a delegate_to that it inherits from its block.
         boolean canDelegate = !hosts.isEmpty() && !step.call().type().hasRole(StepExecutionRole.CHECKPOINT);
         Optional<InventoryHost> delegate = canDelegate ? loaded.findDelegateHost(step) : Optional.empty();

@@ -1,6 +1,7 @@
 package dev.runbook.engine.runtime.simulator;
 
 import dev.runbook.api.facts.Facts;
+import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.engine.language.catalog.Catalog;
 import dev.runbook.engine.language.inventory.InventoryHost;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The hosts of one simulation, and the models that the installed {@link SimulatorExtension}s have added to them. */
 public record SimulatedNodeSet(
@@ -74,7 +76,10 @@ public record SimulatedNodeSet(
                 .map(extension -> extension.createModel(simulation, facts))
                 .toList();
         var hosts = new SimulatedNodeSet(simulation, new LinkedHashMap<>(), models);
-        facts.hosts().keySet().forEach(name -> hosts.loadFacts(hosts.addNode(name), facts));
+        var paths = facts.paths().stream().collect(Collectors.groupingBy(InspectedPath::host));
+        for (var name : facts.hosts().keySet()) {
+            hosts.loadFacts(hosts.addNode(name), facts, paths.getOrDefault(name, List.of()));
+        }
         return hosts.boot();
     }
 
@@ -102,10 +107,7 @@ public record SimulatedNodeSet(
         return node;
     }
 
-    private void loadFacts(SimulatedNode node, Facts facts) {
-        var inspected = facts.paths().stream()
-                .filter(path -> path.host().equals(node.name()))
-                .toList();
+    private void loadFacts(SimulatedNode node, Facts facts, List<InspectedPath> inspected) {
         node.tree.setUser(facts.of(node.name()).identity());
         facts.pluginFacts().forEach(found -> found.listKnownPaths(node.name()).forEach(node.tree::addKnownPath));
         inspected.forEach(path -> path.mount().ifPresent(node.tree::addMountPoint));

@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** An Ansible host pattern, such as {@code web:!broken}, {@code cp*,&web}, {@code ~cp[13]} or {@code web[0]}. */
 public record HostPattern(String text, List<HostPatternTerm> terms) {
@@ -64,9 +63,9 @@ public record HostPattern(String text, List<HostPatternTerm> terms) {
         if (limit.isEmpty()) {
             return select(inventory).hosts();
         }
-        var allowed = limit.get().select(inventory).hosts().stream()
-                .map(InventoryHost::name)
-                .collect(Collectors.toSet());
+        // With `serial`, each host has its own steps, and each of them needs the limit.
+        var allowed = inventory.selectNamesOnce(
+                limit.get(), () -> limit.get().select(inventory).hosts());
         return select(inventory).hosts().stream()
                 .filter(host -> allowed.contains(host.name()) || host.isImplicitLocalhost())
                 .toList();

@@ -1,8 +1,8 @@
 package dev.runbook.engine.transport.shell.result;
 
-import com.google.common.base.Strings;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.PluginQuery;
+import dev.runbook.api.model.FileMode;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.api.model.PathAttributes;
@@ -155,7 +155,7 @@ public final class QueryResultParser {
             case 10 -> HostQueryResult.FileType.LINK;
             default -> HostQueryResult.FileType.OTHER;
         };
-        var mode = Strings.padStart(Integer.toOctalString(raw & 07777), 4, '0');
+        var mode = FileMode.format(raw);
         boolean hasHardLinks = kind == HostQueryResult.FileType.FILE && Long.parseLong(field[7]) > 1;
         return new HostQueryResult.PathInfo(
                 kind,
