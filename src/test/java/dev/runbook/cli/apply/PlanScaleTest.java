@@ -95,7 +95,7 @@ class PlanScaleTest {
                         directory.resolve("hosts.ini"),
                         "web[1:" + hosts + "] ansible_connection=simulated app_port=80\n")),
                 List.of(),
-                Optional.empty(),
+                Optional.of("web*"),
                 Set.of(),
                 new InvocationEnvironment(directory, directory, "root"));
         var engine = new Engine(
