@@ -44,10 +44,34 @@ system_mount_require_no_data_in_memory() { # advice
         rb_refuse "unmounting $system_target would lose files that exist only in memory. Move or delete those files, $1"
 }
 
+# Refuses to mount or unmount above data that is in use. The kernel lets a mount hide open files, and an etcd in a container
+# does not keep the mount of the host busy. That etcd would continue, and find other data or none at its next start.
+system_mount_require_no_live_data() {
+    # Binding a directory to itself hides nothing.
+    [ "${system_opt_src-}" != "$system_target" ] || return 0
+    case $(readlink -m -- "$rb_root")/ in "$system_target"/*)
+        rb_refuse "$rb_root has the records for a rollback, and would be hidden. Change only fstab, and reboot after the run"
+        ;;
+    esac
+    # Processes end during the search.
+    system_text=$(set +f && find /proc/[0-9]*/fd -lname '*/member/wal/*.wal' -printf '%p %l\n' 2>/dev/null) || :
+    while read -r system_item system_file; do
+        case $(readlink -e -- "$system_file" || :) in "$system_target"/*)
+            # In a container, the same path may name another file.
+            [ "$(stat -L -c %d:%i -- "$system_item" 2>/dev/null)" != "$(stat -c %d:%i -- "$system_file")" ] ||
+                rb_refuse "a running etcd would lose its data in ${system_file%/member/wal/*}. Stop etcd first"
+            ;;
+        esac
+    done <<END
+$system_text
+END
+}
+
 system_mount_write() { # state
     system_mount_find_target
     system_current=$(system_mount_read) || return 1
     system_mount_parse "${1:-$system_current}"
+    if [ -z "$1" ] || [ -z "$system_current" ]; then system_mount_require_no_live_data; fi
     if [ -z "$1" ]; then
         system_mount_require_no_data_in_memory 'and then continue'
         system_call umount -- "$system_target"
@@ -119,11 +143,18 @@ system_mount_plan() {
             # As in Ansible, `absent` leaves a mount that has no entry.
             [ "$system_opt_state" = unmounted ] || system_mount_is_in_fstab || return 0
             system_mount_require_reversible
+            system_mount_require_no_live_data
             printf '%s\n' "unmount $system_source"
             ;;
         remounted/) rb_refuse "nothing is mounted on $system_target. Use \`state: mounted\`" ;;
         remounted/*) printf '%s\n' "remount $system_source" ;;
-        mounted/ | ephemeral/) printf '%s\n' "mount $system_opt_src" ;;
+        mounted/ | ephemeral/)
+            system_mount_require_no_live_data
+            printf '%s\n' "mount $system_opt_src"
+            if [ "$system_opt_src" != "$system_target" ] && [ -d "$system_target" ]; then
+                find "$system_target" -maxdepth 0 ! -empty -printf 'the mount hides the files that are now in %p\n'
+            fi
+            ;;
         *)
             system_mount_require_same_source
             if [ "$system_opt_state" = ephemeral ] || ! system_mount_is_in_fstab; then printf '%s\n' "remount $system_source"; fi

@@ -422,6 +422,7 @@ class SystemStepsTest {
     mount: {path: /mnt/a, state: unmounted} | mount -m -t tmpfs a /mnt/a; touch /mnt/a/data | only in memory
     mount: {path: /mnt/a, src: /srv, fstype: none, opts: bind, state: mounted} | mount -m -t tmpfs a /mnt/a | already mounted
     mount: {path: /mnt/ops/a, src: a, fstype: tmpfs, state: mounted} | : | could replace
+    mount: {path: /var/lib, src: a, fstype: tmpfs, state: mounted} | : | would be hidden
     private-path: {path: /mnt/ops, state: directory} | : | already exists
     tempfile: {path: /mnt/ops/link} | : | is not followed
     apt_key: {file: /root/first.asc, keyring: /mnt/ops/link/a.gpg} | : | is not followed
@@ -430,6 +431,19 @@ class SystemStepsTest {
         run("reset_settings; install -d -o ops /mnt/ops; ln -s /etc/cron.d /mnt/ops/link; chown -h ops /mnt/ops/link; "
                 + setup);
         assertThat(applyTasks("- " + task, Ending.REFUSED).details()).contains(message);
+    }
+
+    @Test
+    void refusesMountOverOpenLogOfEtcd() throws Exception {
+        run("reset_settings; mkdir -p /mnt/etcd/member/wal; systemd-run --unit=log-writer --service-type=exec"
+                + " -p StandardOutput=file:/mnt/etcd/member/wal/0.wal sleep infinity");
+        try {
+            var result =
+                    applyTasks("- mount: {path: /mnt/etcd, src: a, fstype: tmpfs, state: mounted}", Ending.REFUSED);
+            assertThat(result.details()).contains("a running etcd would lose");
+        } finally {
+            run("systemctl stop log-writer");
+        }
     }
 
     @Test
