@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.controller.PlanResult;
 import dev.runbook.engine.controller.RecoveryListener;
 import dev.runbook.engine.controller.RecoveryRequest;
 import dev.runbook.engine.controller.RunListener;
@@ -85,6 +86,25 @@ class GroupCommitTest extends LocalShellsTestBase {
         assertThat(few).isPositive();
         // The margin is for long scripts, which the shell reads with a process, and for waits for the command.
         assertThat(countProcessesForUnchangedFiles(40)).isLessThanOrEqualTo(few + 20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "with space"})
+    void refusesToReplaceMountedFileAmongManyFiles(String name) throws Exception {
+        mountIf(true);
+        runShell("cd app; touch $(seq 10) '" + name + "'; mount --bind a '" + name + "'");
+        var steps = new StringBuilder(write(name, ""));
+        for (int file = 1; file <= 10; file++) {
+            steps.append(write(Integer.toString(file), ""));
+        }
+
+        assertThat(plan("steps: [" + steps + "]"))
+                .isInstanceOfSatisfying(
+                        PlanResult.PreflightFailure.class,
+                        failure -> assertThat(failure.problems())
+                                .extracting(Problem::summary)
+                                .containsExactly("this run would replace " + directory.resolve("app/" + name)
+                                        + ", which is a mount point"));
     }
 
     private long countProcessesForUnchangedFiles(int files) throws Exception {

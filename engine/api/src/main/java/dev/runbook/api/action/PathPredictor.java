@@ -107,8 +107,7 @@ record PathPredictor(PredictedHostState host, String path) {
             if (found.state() instanceof PathState.Directory) {
                 return refuseDirectoryAsDestination();
             }
-            var sha256 = found.state().findContentHash();
-            if (sha256.isPresent() && file.findContentHash().equals(sha256)) {
+            if (hasSameContent(found.state(), file)) {
                 return changeAttributes(found, requested, "content, owner and mode");
             }
             return found.state()
@@ -119,6 +118,15 @@ record PathPredictor(PredictedHostState host, String path) {
                             isGuessedAfter(found, requested)))
                     .orElseGet(() -> replace(found.path(), created, !requested.isComplete()));
         });
+    }
+
+    /** Returns whether both contents are known and equal. Two texts are compared directly, which is faster than hashing. */
+    private static boolean hasSameContent(PathState first, PathState second) {
+        if (first instanceof PathState.TextFile one && second instanceof PathState.TextFile other) {
+            return one.text().equals(other.text());
+        }
+        var sha256 = first.findContentHash();
+        return sha256.isPresent() && second.findContentHash().equals(sha256);
     }
 
     private PathPrediction predictCopy(PathAction action, PathAction.Copy copy) {

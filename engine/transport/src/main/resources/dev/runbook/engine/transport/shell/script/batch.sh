@@ -64,9 +64,9 @@ rb_read_result() { # directory
     [ -n "$rb_result_epoch" ] && [ "$rb_result" != begun ]
 }
 
+# Reads only the first two lines of the lock, because `read` makes a system call for each byte.
 rb_holds_lock() { # run epoch
-    [ -e "$rb_root/lock/owner" ] || return 1
-    rb_read_holder
+    { { read -r rb_holder && read -r rb_holder_epoch; } <"$rb_root/lock/owner"; } 2>/dev/null || return 1
     [ "$rb_holder $rb_holder_epoch" = "$1 $2" ]
 }
 
@@ -141,6 +141,7 @@ rb_require_current_session() {
 # Ends the action if another controller holds the lock on this node, and reports which controller. A released lock still
 # records its last holder.
 rb_require_lock() {
+    if [ -d "$rb_root/runs/$rb_run_id" ] && rb_holds_lock "$rb_run_id" "$rb_epoch"; then return 0; fi
     if [ ! -d "$rb_root/runs/$rb_run_id" ] || [ ! -e "$rb_root/lock/owner" ]; then
         if { rb_read_holder "$rb_root/runs/$rb_run_id/released/owner"; } 2>/dev/null &&
             [ "$rb_holder_epoch" -gt "$rb_epoch" ]; then

@@ -198,6 +198,17 @@ rb_append_note() { # line
     rb_append_record "note $1"
 }
 
+# A run with `serial` writes many notes to every host, so the usual case avoids the subshell of a query. If anything is
+# wrong, rb_append_note runs next and reports the cause.
+rb_append_note_cached() { # line
+    [ -n "$rb_run" ] && [ -z "$rb_stopped" ] || return 1
+    {
+        rb_holds_lock "$rb_run_id" "$rb_epoch" &&
+            read -r rb_entry <"$rb_run/session" && [ "$rb_entry" = "$rb_session" ] &&
+            rb_append_record "note $1"
+    } 2>/dev/null
+}
+
 rb_append_run_file() { # name text records
     rb_require_current_session
     [ -z "$rb_stopped" ] || rb_reject "an earlier action of run $rb_run_id is still running on this host"

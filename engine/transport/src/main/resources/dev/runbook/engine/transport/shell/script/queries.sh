@@ -37,20 +37,26 @@ rb_print_answer() { # path answer [path answer]...
 rb_stat_each() { # path...
     rb_label='?'
     [ ! -e /sys/fs/selinux/enforce ] || rb_label=%C
+    # The two lists hold references such as "${12}", so eval never parses a path.
+    rb_missing_arguments='' rb_existing_arguments='' rb_argument_number=0
     for rb_item; do
-        shift
+        rb_argument_number=$((rb_argument_number + 1))
         if ! rb_exists "$rb_item"; then
-            rb_print_answer "$rb_item" ''
+            rb_missing_arguments="$rb_missing_arguments \"\${$rb_argument_number}\" ''"
         elif [ -d "$rb_item" ] && [ ! -L "$rb_item" ] && rb_is_mount "$rb_item"; then
             stat --printf "%n\\000%f %u %g %s %.9Y %d yes %h %i $rb_label\\000" -- "$rb_item"
         else
-            set -- "$@" "$rb_item"
+            rb_existing_arguments="$rb_existing_arguments \"\${$rb_argument_number}\""
         fi
     done
+    [ -z "$rb_missing_arguments" ] || eval "rb_print_answer $rb_missing_arguments"
+    eval "set -- $rb_existing_arguments"
     [ $# = 0 ] || exec stat --printf "%n\\000%f %u %g %s %.9Y %d no %h %i $rb_label\\000" -- "$@"
 }
 
 rb_resolve_each() { # path...
+    # For a few paths, the process costs more than it saves.
+    [ $# -lt 8 ] || rb_all_mount_points=$(exec cut -d ' ' -f 5 /proc/self/mountinfo 2>/dev/null) || rb_all_mount_points=
     for rb_item; do
         shift
         if rb_exists "$rb_item"; then
@@ -134,11 +140,19 @@ rb_find_resolved_path() { # path
             rb_read_only_reason=immutable
             [ "$rb_uid" = 0 ] || rb_read_only_reason=not-writable
             case ,$(findmnt -n -o OPTIONS -T "$rb_resolved"), in *,ro,*) rb_read_only_reason=read-only ;; esac
-        elif [ -f "$rb_resolved" ]; then
+        elif [ -f "$rb_resolved" ] && rb_may_be_mount_point "$rb_resolved"; then
             rb_find_parent "$rb_resolved"
             rb_is_same_mount "$rb_resolved" "$rb_directory" || rb_read_only_reason=mounted
         fi
     fi
+}
+
+# Fails if rb_resolve_each has listed the mount points, and none of them contains the name of the file. The kernel escapes
+# white space and backslashes in that list.
+rb_may_be_mount_point() { # file
+    case ${1##*/} in *[!A-Za-z0-9._-]*) return 0 ;; esac
+    case ${rb_all_mount_points:-} in '' | *"/${1##*/}"*) return 0 ;; esac
+    return 1
 }
 
 rb_read_link() { # path
