@@ -45,7 +45,7 @@ class ValidateTest {
 
     @Test
     void validatesEveryFileAndFailsIfOneIsInvalid() throws IOException {
-        var invalid = Files.writeString(directory.resolve("invalid.yml"), "hosts: all\nsteps:\n  - script: id\n");
+        var invalid = Files.writeString(directory.resolve("invalid.yml"), "hosts: all\nsteps:\n  - expect: id\n");
 
         assertThat(run("validate", "backup", invalid.toString(), "drill")
                         .expect(ExitCode.BAD_INPUT)

@@ -431,15 +431,15 @@ class PlaybooksTest extends LocalShellsTestBase {
             {copy: {content: '{{ nobody_sets_this }}', dest: DIR/x}} | nobody_sets_this
             {block: [ping: {}], become_usr: daemon}                  | become_usr
             {include_tasks: other.yml, become_user: daemon}          | become_user
-            {shell: 'true', args: {creates: $DATA/x}}                | $NAME
+            {file: {path: 'DIR/x/{{ item }}', state: absent}, loop: ['']} | variable at its end is empty
             {debug: {var: '{{ item }}'}, loop: [1 + 1]}              | computed
             {command: 'true', vars: {ansible_user: daemon}}          | ansible_user
             {command: 'true', vars: {ansible_connection: ssh}}       | ansible_connection
             {lineinfle: {path: DIR/x, line: x}}                      | did you mean lineinfile?
             {command: 'true', become_flags: -i}                                                | become_flags
-            {command: 'true', args: {chdir: '~'}}                                              | ~
+            {command: 'true', register: r, failed_when: r.stdotu == ''}                        | did you mean
             {command: 'true', register: r, failed_when: r.delta is defined}                    | delta
-            {copy: {content: x, dest: DIR/x}, register: r, changed_when: r.size is defined} | size
+            {copy: {content: x, dest: DIR/x}, register: r, changed_when: r.src is defined} | src
             """)
     void refusesTaskWithItsLineBeforeAnyChange(String task, String cause) throws Exception {
         assertThat(plan(PLAY + "    - copy: {content: x, dest: DIR/first}\n    - " + task))

@@ -109,6 +109,7 @@ public final class BlockInFileStep extends FileStepType<BlockInFileStep.Paramete
                 "blockinfile",
                 arguments -> PathSteps.adaptCommonArguments(arguments)
                         .alias("path", "dest", "destfile", "name")
+                        .ignoreIf("encoding", "utf-8")
                         .alias("block", "content"));
     }
 }

@@ -290,11 +290,10 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
     @Override
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
         return Map.of(
-                "deb822_repository",
-                RepositoryModules::adaptDeb822,
                 "copy",
                 arguments -> PathSteps.adaptCommonArguments(arguments)
                         .ignoreIf("follow", "false", "no")
+                        .ignoreIf("local_follow", "true", "yes")
                         .ignoreIf("decrypt", "true", "yes"));
     }
 }

@@ -4,6 +4,7 @@ import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.AbstractStepType;
+import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.ModuleArguments;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Copies a file from each host to the machine that runs runbook. */
@@ -27,7 +29,15 @@ public final class FetchFileStep extends AbstractStepType<FetchFileStep.Paramete
 
             @Doc("Destination directory on the controller. The file is written to HOST/SRC inside this directory, as"
                     + " with the Ansible fetch module.")
-            Path dest) {
+            Path dest,
+
+            @Doc("Whether `dest` is the path of the copy itself.") @Default("false")
+            boolean flat,
+
+            @Doc(
+                    "Whether to replace an earlier copy that has different content. A rollback does not restore the earlier copy.")
+            @Default("false")
+            boolean force) {
         public Parameters {
             if (!src.startsWith("/") || src.endsWith("/")) {
                 throw new IllegalArgumentException("`src` must be the absolute path of a file, not " + src);
@@ -43,7 +53,7 @@ public final class FetchFileStep extends AbstractStepType<FetchFileStep.Paramete
                 "fetch",
                 Parameters.class,
                 "Copies a file from each host to the controller and verifies its SHA-256 checksum. The copy is readable"
-                        + " only by its owner. An existing file with different content is never overwritten. A rollback"
+                        + " only by its owner. An existing file with different content is overwritten only with `force`. A rollback"
                         + " retains the copy.",
                 StepExecutionRole.READ_ONLY,
                 StepExecutionRole.MUST_RUN);
@@ -69,28 +79,50 @@ public final class FetchFileStep extends AbstractStepType<FetchFileStep.Paramete
                     "cannot fetch " + parameters.src() + ", because " + problem.get(),
                     "set `src` to the path of a file on the host");
         }
-        if (context.files().read(parameters.dest()).isPresent()) {
+        if (parameters.flat() && context.files().isDirectory(parameters.dest())) {
+            return context.createPlanningFailure(
+                    "invalid-value",
+                    parameters.dest() + " is a directory, but `flat` needs the path of a file",
+                    "add the name of the file to `dest`");
+        }
+        if (!parameters.flat() && context.files().read(parameters.dest()).isPresent()) {
             return StepPlan.PlanningFailure.createFailure(Problem.onCommandLine(
                     "dest-is-file",
                     parameters.dest() + " is a file, but the `dest` parameter of the `fetch` step must be a directory",
                     "set `dest` to a directory"));
         }
-        var target = parameters
-                .dest()
-                .resolve(context.host())
-                .resolve(parameters.src().substring(1))
-                .normalize();
+        var target = parameters.flat()
+                ? parameters.dest().normalize()
+                : parameters
+                        .dest()
+                        .resolve(context.host())
+                        .resolve(parameters.src().substring(1))
+                        .normalize();
         return StepPlan.PlannedActions.builder()
                 .actions(List.of(new TransferAction.FetchFile(
-                        parameters.src(), target, context.timeoutOrDefault(DEFAULT_TIMEOUT))))
+                        parameters.src(),
+                        target,
+                        context.timeoutOrDefault(DEFAULT_TIMEOUT),
+                        parameters.force() ? Optional.of(true) : Optional.empty())))
                 .outputs(Map.of("path", target.toString()))
                 .build();
     }
 
     @Override
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
-        return Map.of(
-                "fetch",
-                arguments -> arguments.ignoreIf("flat", "false", "no").ignoreIf("fail_on_missing", "true", "yes"));
+        return Map.of("fetch", arguments -> {
+            boolean isFlat = arguments.takeFlag("flat", false);
+            if (isFlat
+                    && arguments.values().get("dest") instanceof String dest
+                    && dest.endsWith("/")
+                    && arguments.values().get("src") instanceof String src) {
+                arguments.put("dest", dest + src.substring(src.lastIndexOf('/') + 1));
+            }
+            arguments
+                    .put("flat", isFlat)
+                    .put("force", true)
+                    .ignore("validate_checksum")
+                    .ignoreIf("fail_on_missing", "true", "yes");
+        });
     }
 }

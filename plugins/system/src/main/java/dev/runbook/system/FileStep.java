@@ -5,6 +5,7 @@ import dev.runbook.api.action.PathAction.ExpectedPath;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FileStepType;
@@ -59,7 +60,10 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             boolean recurse,
 
             @Doc("Whether `state: link` may replace a file.") @Default("false")
-            boolean force) {
+            boolean force,
+
+            @Doc("Whether `state: touch` leaves the timestamps of an existing file as they are.") @Default("false")
+            boolean keepTimes) {
         public Parameters {
             PathSteps.validatePath("path", path);
             var attributes = RequestedFileAttributes.parse(mode, owner, group);
@@ -111,6 +115,14 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
         // A trailing slash becomes "/.", which only a directory has.
         var path = PathResolution.tidy(parameters.path())
                 + (PathSteps.namesDirectory(parameters.path()) && state != DesiredState.DIRECTORY ? "/." : "");
+        if (state == DesiredState.TOUCH && parameters.keepTimes()) {
+            var creation = new PathAction(path, new PathAction.Text(Optional.empty(), SecretText.of("")))
+                    .withAttributes(attributes)
+                    .keepingExisting(true);
+            return List.of(
+                    creation,
+                    new PathAction(path, new PathAction.Attributes(ExpectedPath.FILE)).withAttributes(attributes));
+        }
         var goal = switch (state) {
             case FILE ->
                 new PathAction.Attributes(
@@ -165,6 +177,10 @@ public final class FileStep extends FileStepType<FileStep.Parameters> {
             PathSteps.adaptCommonArguments(arguments)
                     .alias("path", "dest", "name")
                     .ignoreIf("follow", "true", "yes");
+            if ("preserve".equals(arguments.values().get("access_time"))
+                    && "preserve".equals(arguments.values().get("modification_time"))) {
+                arguments.ignore("access_time", "modification_time").put("keep_times", true);
+            }
             var state = arguments.values().get("state");
             if ("absent".equals(state)) {
                 arguments.ignore("mode", "owner", "group", "src", "recurse", "follow");

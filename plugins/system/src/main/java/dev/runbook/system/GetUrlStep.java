@@ -217,29 +217,44 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
                 .map(algorithm -> new FileDigestQuery(parameters.dest(), parameters.fileName(), algorithm));
     }
 
-    /** The query runs while planning, so it gets only the variables that select a proxy and cannot run other code. */
     private static Optional<ChecksumListQuery> findListQuery(Parameters parameters) {
         var url = toValue(parameters.checksum());
         if (!URL.matcher(url).matches()) {
             return Optional.empty();
         }
+        return Optional.of(new ChecksumListQuery(
+                toAlgorithm(parameters.checksum()),
+                buildQueryCommand(url, listCurlOptions(parameters), parameters.environment())));
+    }
+
+    /** A query runs while planning, so it gets only the variables that select a proxy and cannot run other code. */
+    static List<String> buildQueryCommand(String url, List<String> curlOptions, Map<String, SecretText> environment) {
         var command = new ArrayList<String>();
-        new TreeMap<>(parameters.environment()).forEach((name, value) -> {
+        new TreeMap<>(environment).forEach((name, value) -> {
             if (name.matches("(?i)(https?|ftp|all|no)_proxy")) {
                 value.findPlainText().ifPresent(text -> command.add(name + "=" + text));
             }
         });
         command.add("curl");
-        command.addAll(listCurlOptions(parameters));
+        command.addAll(curlOptions);
         command.add(url);
-        return Optional.of(new ChecksumListQuery(toAlgorithm(parameters.checksum()), command));
+        return command;
+    }
+
+    static boolean isUrl(String text) {
+        return URL.matcher(text).matches();
+    }
+
+    static List<String> listCurlOptions(boolean validatesCertificates) {
+        var options = new ArrayList<>(CURL_OPTIONS);
+        if (!validatesCertificates) {
+            options.add("--insecure");
+        }
+        return options;
     }
 
     private static List<String> listCurlOptions(Parameters parameters) {
-        var options = new ArrayList<>(CURL_OPTIONS);
-        if (!parameters.validateCerts()) {
-            options.add("--insecure");
-        }
+        var options = new ArrayList<>(listCurlOptions(parameters.validateCerts()));
         parameters
                 .retries()
                 .ifPresent(count -> options.addAll(List.of(
@@ -256,7 +271,7 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
         return Map.of(
                 "get_url",
                 arguments -> PathSteps.adaptCommonArguments(arguments)
-                        .ignore("timeout", "backup")
+                        .ignore("timeout", "backup", "tmp_dest")
                         .ignoreIf("use_proxy", "true", "yes"));
     }
 }

@@ -124,6 +124,7 @@ public final class LineInFileStep extends FileStepType<LineInFileStep.Parameters
                 "lineinfile",
                 arguments -> PathSteps.adaptCommonArguments(arguments)
                         .alias("path", "dest", "destfile", "name")
+                        .ignoreIf("encoding", "utf-8")
                         .alias("regexp", "regex")
                         .alias("line", "value"));
     }

@@ -29,6 +29,11 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
         ABSENT
     }
 
+    public enum Upgrade {
+        SAFE,
+        DIST
+    }
+
     public enum Manager {
         AUTO,
         APT,
@@ -36,8 +41,8 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
     }
 
     public record Parameters(
-            @Doc("Required. The packages, each as NAME, as NAME=VERSION, or as the absolute path of a package file"
-                    + " on the host. A version may contain `*`.")
+            @Doc("The packages, each as NAME, as NAME=VERSION, or as the absolute path of a package file"
+                    + " on the host. A version may contain `*`. Required, except with `upgrade` or `autoremove`.")
             @OneOrMany
             Optional<List<String>> name,
 
@@ -46,6 +51,24 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
 
             @Doc("Whether to update the package lists before a package is looked up.") @Default("false")
             boolean updateCache,
+
+            @Doc("Upgrades all packages with apt. `safe` never removes a package, and `dist` may do so.")
+            Optional<Upgrade> upgrade,
+
+            @Doc("Whether apt also removes the dependencies that no package needs any more.") @Default("false")
+            boolean autoremove,
+
+            @Doc("The release from which apt prefers to install, such as bookworm-backports.")
+            Optional<String> defaultRelease,
+
+            @Doc("Whether apt skips the packages that are not installed.") @Default("false")
+            boolean onlyUpgrade,
+
+            @Doc("Whether the step fails if apt would remove a package.") @Default("false")
+            boolean failOnAutoremove,
+
+            @Doc("Whether apt may install a package whose signature it cannot verify.") @Default("false")
+            boolean allowUnauthenticated,
 
             @Doc("Whether to install recommended packages, which dnf calls weak dependencies. By default, the"
                     + " configuration of the host decides.")
@@ -73,12 +96,15 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
             @Doc("The package manager: auto, apt or dnf.") @Default("auto")
             Manager use) {
         public Parameters {
-            if (name.isEmpty()) {
+            if (name.isEmpty() && upgrade.isEmpty() && !autoremove) {
                 throw new IllegalArgumentException(
                         "`name` is required. To update the package lists, set `update_cache: true`"
                                 + " on the steps that install packages");
             }
-            for (var each : name.get()) {
+            if (upgrade.isPresent() && !name.orElse(List.of()).isEmpty()) {
+                throw new IllegalArgumentException("specify at most one of `name` and `upgrade`");
+            }
+            for (var each : name.orElse(List.of())) {
                 if (!PACKAGE.matcher(each).matches()) {
                     throw new IllegalArgumentException("\"" + each
                             + "\" is not a package; write NAME, NAME=VERSION or the absolute path of a .deb or"
@@ -89,7 +115,7 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
                             "\"" + each + "\" needs `state: present`; otherwise write only the name of the package");
                 }
             }
-            if (purge && !(state == State.ABSENT && irreversible)) {
+            if (purge && !((state == State.ABSENT || autoremove) && irreversible)) {
                 throw new IllegalArgumentException(
                         "`purge` needs `state: absent` and `irreversible: true`, because a package may delete its data"
                                 + " when it is purged");
@@ -98,7 +124,15 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
 
         /** Returns the packages. The list may be empty, as the variables of roles often are. */
         List<String> packages() {
-            return name.orElseThrow();
+            return name.orElse(List.of());
+        }
+
+        /** Returns the command of apt-get for a step that acts on all packages. */
+        Optional<String> findGlobalCommand() {
+            if (upgrade.isPresent()) {
+                return Optional.of(upgrade.get() == Upgrade.DIST ? "dist-upgrade" : "upgrade");
+            }
+            return autoremove && packages().isEmpty() ? Optional.of("autoremove") : Optional.empty();
         }
     }
 
@@ -112,7 +146,7 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return parameters.packages().isEmpty()
+        return parameters.packages().isEmpty() && parameters.findGlobalCommand().isEmpty()
                 ? StepPlan.PlannedActions.noOp(
                         parameters.updateCache()
                                 ? "the package lists are updated before a later step looks up a package"
@@ -127,14 +161,24 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
             case LATEST -> "install the latest version of ";
             case ABSENT -> parameters.purge() ? "purge " : "remove ";
         };
+        var description = verb + String.join(", ", parameters.packages());
+        if (parameters.findGlobalCommand().isPresent()) {
+            description = parameters.upgrade().isPresent() ? "upgrade all packages" : "remove the unused packages";
+        }
         return SystemChange.of(
                         SystemChange.Kind.PACKAGE,
-                        verb + String.join(", ", parameters.packages()),
+                        description,
                         String.join(" ", parameters.packages()),
                         parameters.state())
                 .with("use", SystemChange.toWord(parameters.use()))
                 .with("critical_units", String.join(" ", facts.listCriticalUnits(host)))
                 .withOptional("install_recommends", parameters.installRecommends())
+                .withOptional("global_command", parameters.findGlobalCommand())
+                .withOptional("default_release", parameters.defaultRelease())
+                .withFlag("autoremove", parameters.autoremove())
+                .withFlag("only_upgrade", parameters.onlyUpgrade())
+                .withFlag("fail_on_autoremove", parameters.failOnAutoremove())
+                .withFlag("allow_unauthenticated", parameters.allowUnauthenticated())
                 .withFlag("update_cache", parameters.updateCache())
                 .withFlag("allow_downgrade", parameters.allowDowngrade())
                 .withFlag("allow_change_held_packages", parameters.allowChangeHeldPackages())
@@ -147,6 +191,7 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
     @Override
     boolean isAffectedBy(Parameters parameters, String path) {
         return parameters.state() == State.LATEST
+                || parameters.findGlobalCommand().isPresent()
                 || parameters.packages().stream().anyMatch(name -> name.startsWith("/"));
     }
 
@@ -159,25 +204,49 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
     private static void adapt(ModuleArguments arguments) {
         arguments
                 .alias("name", "pkg", "package", "deb")
-                .alias("update_cache", "update-cache")
-                .alias("install_recommends", "install-recommends")
+                .alias("update_cache", "update-cache", "expire-cache")
+                .alias("install_recommends", "install-recommends", "install_weak_deps")
+                .alias("default_release", "default-release")
+                .alias("allow_downgrade", "allow-downgrade", "allow_downgrades", "allow-downgrades")
+                .alias("allow_unauthenticated", "allow-unauthenticated")
+                .ignore("auto_install_module_deps", "autoclean", "clean", "use_backend")
                 .ignore("force_apt_get", "lock_timeout", "update_cache_retries", "update_cache_retry_max_delay")
                 .ignoreIf("default_release", "")
                 .ignoreIf("enablerepo", "")
-                .ignoreIf("autoremove", "false", "no")
-                .ignoreIf("force", "false", "no");
+                .ignoreIf("upgrade", "false", "no")
+                .ignoreIf("dpkg_options", "force-confdef,force-confold", "force-confold,force-confdef");
+        if (arguments.takeFlag("force", false)) {
+            // apt-get(8) names these options as the replacement of --force-yes.
+            arguments
+                    .put("allow_downgrade", true)
+                    .put("allow_change_held_packages", true)
+                    .put("allow_unauthenticated", true);
+        }
         // A plan downloads its own package lists, so an update takes effect in the steps that install packages.
         if (arguments.takeFlag("update_cache", false) || arguments.values().containsKey("cache_valid_time")) {
             arguments.flags().add(LISTS_OUTDATED);
         }
         var state = arguments.ignore("cache_valid_time").takeText("state", "present");
-        boolean purges = arguments.takeFlag("purge", false) && state.matches("absent|removed");
+        if (state.equals("latest")
+                && String.valueOf(arguments.values().get("name")).matches("\\*|\\[\\*]")) {
+            arguments.ignore("name").put("upgrade", "safe");
+        }
+        var upgrade = arguments.take("upgrade").map(Object::toString);
+        upgrade.ifPresent(mode -> arguments.put(
+                "upgrade", Map.of("true", "safe", "yes", "safe", "full", "dist").getOrDefault(mode, mode)));
+        boolean autoremoves = arguments.takeFlag("autoremove", false);
+        boolean onlyAutoremoves =
+                autoremoves && upgrade.isEmpty() && !arguments.values().containsKey("name");
+        boolean purges = arguments.takeFlag("purge", false) && (onlyAutoremoves || state.matches("absent|removed"));
+        // Repositories drop superseded versions, so most hosts cannot obtain what the undo of such a task needs.
+        boolean isIrreversible = arguments.takeFlag("irreversible", purges || upgrade.isPresent() || onlyAutoremoves);
         arguments
                 .put(
                         "state",
                         Map.of("installed", "present", "removed", "absent").getOrDefault(state, state))
                 .put("purge", purges)
-                .put("irreversible", purges)
+                .put("autoremove", autoremoves)
+                .put("irreversible", isIrreversible)
                 .put("update_cache", arguments.flags().contains(LISTS_OUTDATED))
                 .put("start_services", arguments.take("policy_rc_d").isEmpty());
         var names = arguments.take("name").orElse(List.of());

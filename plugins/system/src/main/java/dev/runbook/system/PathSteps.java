@@ -107,7 +107,7 @@ final class PathSteps {
     /** Removes the arguments of Ansible's file modules that have no effect. */
     static ModuleArguments adaptCommonArguments(ModuleArguments arguments) {
         return arguments
-                .ignoreIf("unsafe_writes", "false", "no")
+                .ignore("unsafe_writes")
                 .ignoreIf("owner", "")
                 .ignoreIf("group", "")
                 .ignoreIf("mode", "")

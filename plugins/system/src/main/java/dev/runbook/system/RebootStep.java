@@ -1,14 +1,21 @@
 package dev.runbook.system;
 
+import dev.runbook.api.action.Action;
+import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RebootHost;
+import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.step.AbstractStepType;
+import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reboots a host and waits until it accepts connections again. */
@@ -21,7 +28,17 @@ public final class RebootStep extends AbstractStepType<RebootStep.Parameters> {
     public record Parameters(
             @Doc("The command that starts the reboot, one argument per list entry. By default, systemd is asked to"
                     + " reboot.")
-            List<String> argv) {}
+            List<String> argv,
+
+            @Doc("Seconds to wait before the reboot.") @Default("0")
+            int preRebootDelay,
+
+            @Doc("Seconds to wait after the host is back.") @Default("0")
+            int postRebootDelay,
+
+            @Doc(
+                    "A line of shell that is repeated after the reboot until it succeeds. The step timeout limits this wait too.")
+            Optional<String> testCommand) {}
 
     public RebootStep() {
         super(
@@ -36,12 +53,25 @@ public final class RebootStep extends AbstractStepType<RebootStep.Parameters> {
     public StepPlan plan(Parameters parameters, StepContext context) {
 
         var command = parameters.argv().isEmpty() ? DEFAULT_COMMAND : parameters.argv();
-        var reboot = new RebootHost(context.host(), command, context.timeoutOrDefault(DEFAULT_TIMEOUT));
-        return StepPlan.PlannedActions.of(List.of(reboot));
+        var timeout = context.timeoutOrDefault(DEFAULT_TIMEOUT);
+        var actions = new ArrayList<Action>();
+        WaitForStep.addDelay(actions, parameters.preRebootDelay());
+        actions.add(new RebootHost(context.host(), command, timeout));
+        WaitForStep.addDelay(actions, parameters.postRebootDelay());
+        parameters
+                .testCommand()
+                .ifPresent(line -> actions.add(new WaitForProbeAction(
+                        new Probe.ExecProbe(List.of("sh", "-c", line)), timeout, ActionExecutionPhase.FORWARD)));
+        return StepPlan.PlannedActions.of(actions);
     }
 
     @Override
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
-        return Map.of("reboot", arguments -> arguments.ignore("msg", "reboot_timeout", "connect_timeout"));
+        return Map.of("reboot", arguments -> {
+            arguments.ignore("msg", "reboot_timeout", "connect_timeout", "search_paths", "boot_time_command");
+            if (arguments.values().containsKey("reboot_command")) {
+                arguments.put("argv", List.of("sh", "-c", arguments.takeText("reboot_command")));
+            }
+        });
     }
 }

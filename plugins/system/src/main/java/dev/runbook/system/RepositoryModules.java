@@ -2,13 +2,25 @@ package dev.runbook.system;
 
 import dev.runbook.api.step.ModuleArguments;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Turns Ansible's modules for package repositories into the parameters of the steps that write their files. */
 final class RepositoryModules {
+    private static final List<String> DEB822_FLAGS = List.of(
+            "allow_downgrade_to_insecure",
+            "allow_insecure",
+            "allow_weak",
+            "by_hash",
+            "check_date",
+            "check_valid_until",
+            "enabled",
+            "pdiffs",
+            "trusted");
+    private static final List<String> DEB822_LISTS =
+            List.of("architectures", "components", "languages", "suites", "targets", "types", "uris");
+
     private RepositoryModules() {}
 
     /** Adapts {@code apt_repository} to {@code lineinfile}. The name of the file is the one that Ansible derives. */
@@ -24,7 +36,8 @@ final class RepositoryModules {
         var name = arguments.takeText(
                 "filename", address.replaceAll("[^a-zA-Z0-9]+", " ").strip().replace(' ', '_'));
         arguments
-                .ignore("update_cache", "update-cache", "validate_certs", "install_python_apt")
+                .ignore("update_cache", "update-cache", "validate_certs", "install_python_apt", "codename")
+                .ignore("update_cache_retries", "update_cache_retry_max_delay")
                 .put("path", "/etc/apt/sources.list.d/" + name + ".list")
                 .put("line", line)
                 .put("create", true)
@@ -35,41 +48,27 @@ final class RepositoryModules {
         }
     }
 
-    /** Adapts {@code deb822_repository} to {@code copy}. */
+    /** Adapts {@code deb822_repository} to {@code apt-source}. */
     static void adaptDeb822(ModuleArguments arguments) {
-        var name = arguments
-                .ignoreIf("state", "present")
-                .ignore("install_python_debian")
-                .takeText("name");
-        var fields = new TreeMap<String, Object>(Map.of("name", name, "types", "deb"));
-        for (var key :
-                List.of("architectures", "components", "enabled", "signed_by", "suites", "trusted", "types", "uris")) {
-            arguments.take(key).ifPresent(value -> fields.put(key, value));
+        var fields = new TreeMap<String, Object>(Map.of("types", "deb"));
+        for (var key : DEB822_FLAGS) {
+            if (arguments.values().containsKey(key)) {
+                fields.put(key, arguments.takeFlag(key, false) ? "yes" : "no");
+            }
         }
-        if (!fields.getOrDefault("signed_by", "/").toString().startsWith("/")) {
-            throw new IllegalArgumentException(
-                    "`signed_by` must be the path of a key. Download the key in an earlier task");
+        for (var key : DEB822_LISTS) {
+            if (arguments.values().get(key) instanceof List<?> items) {
+                arguments.put(key, items.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+            }
+            if (arguments.values().containsKey(key)) {
+                fields.put(key, arguments.takeText(key).replace(',', ' '));
+            }
         }
-        var content = new StringBuilder();
-        fields.forEach((key, value) -> content.append(
-                        switch (key) {
-                            case "name" -> "X-Repolib-Name";
-                            case "uris" -> "URIs";
-                            case "signed_by" -> "Signed-By";
-                            default -> Character.toUpperCase(key.charAt(0)) + key.substring(1);
-                        })
-                .append(": ")
-                .append(
-                        switch (value) {
-                            case List<?> items ->
-                                items.stream().map(String::valueOf).collect(Collectors.joining(" "));
-                            case Boolean flag -> flag ? "yes" : "no";
-                            default -> value;
-                        })
-                .append('\n'));
-        var slug = name.toLowerCase(Locale.ROOT).replaceAll("[_\\s]+", "-").replaceAll("[^a-z0-9-]", "");
-        arguments.put("dest", "/etc/apt/sources.list.d/" + slug + ".sources").put("content", content.toString());
-        arguments.values().putIfAbsent("mode", "0644");
-        arguments.flags().add(PackageStep.LISTS_OUTDATED);
+        for (var key : List.of("date_max_future", "inrelease_path", "signed_by")) {
+            if (arguments.values().containsKey(key)) {
+                fields.put(key, arguments.takeText(key));
+            }
+        }
+        arguments.ignore("install_python_debian").put("fields", fields).flags().add(PackageStep.LISTS_OUTDATED);
     }
 }

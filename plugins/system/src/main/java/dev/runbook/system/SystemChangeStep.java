@@ -128,7 +128,8 @@ abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
             } else if (mayBeAffectedByEarlierSteps(parameters, context)) {
                 plan.notes(List.of("no change is needed now, so the step acts only if an earlier step changes that"));
             } else {
-                return plan.notes(List.of(change.getOption("name") + " is already in the desired state"))
+                var subject = change.getOption("name").isEmpty() ? "the host" : change.getOption("name");
+                return plan.notes(List.of(subject + " is already in the desired state"))
                         .build();
             }
         }

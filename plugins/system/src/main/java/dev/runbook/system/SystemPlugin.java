@@ -54,6 +54,7 @@ public final class SystemPlugin implements Plugin {
                 new GetUrlStep(),
                 new UnarchiveStep(),
                 new PackageStep(),
+                new AptSourceStep(),
                 new SysctlStep(),
                 new UserStep(),
                 new GroupStep(),

@@ -2,6 +2,7 @@ package dev.runbook.system;
 
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.SystemdUnitAction.DesiredState;
 import dev.runbook.api.action.UnitActivation;
@@ -45,17 +46,25 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
             @Doc("Whether the unit starts at boot. A rollback restores the links that systemd changed.")
             Optional<Boolean> enabled,
 
+            @Doc("Whether the unit is masked, so that nothing can start it.")
+            Optional<Boolean> masked,
+
+            @Doc("Whether to run `systemctl daemon-reexec` first.") @Default("false")
+            boolean daemonReexec,
+
             @Doc("Whether to run `systemctl daemon-reload` first. A start, restart or reload does that by itself if"
                     + " the files of the unit have changed.")
             @Default("false")
             boolean daemonReload) {
         public Parameters {
-            boolean actsOnUnit = state.isPresent() || enabled.isPresent();
+            daemonReload |= daemonReexec;
+            boolean actsOnUnit = state.isPresent() || enabled.isPresent() || masked.isPresent();
             if (!actsOnUnit && !daemonReload) {
-                throw new IllegalArgumentException("set at least one of `state`, `enabled` and `daemon_reload`");
+                throw new IllegalArgumentException(
+                        "set at least one of `state`, `enabled`, `masked` and `daemon_reload`");
             }
             if (actsOnUnit && name.isEmpty()) {
-                throw new IllegalArgumentException("`state` and `enabled` need the `name` of a unit");
+                throw new IllegalArgumentException("`state`, `enabled` and `masked` need the `name` of a unit");
             }
             name.ifPresent(Parameters::validateName);
         }
@@ -101,7 +110,14 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
         // If the unit files may differ from what systemd reported, the host decides.
         boolean isCurrent = !parameters.daemonReload() && !mayHaveChangedFiles(context);
         var unit = inspected.map(InspectedUnit::id).orElse(name);
-        Optional<InspectedUnit> known = isCurrent ? inspected : Optional.empty();
+        boolean isMasked = inspected
+                .filter(found -> found.property("LoadState").equals("masked"))
+                .isPresent();
+        // Unmasking reveals another unit, and a mask can be set before its unit is installed.
+        boolean unmasks = isMasked && !parameters.masked().orElse(true);
+        boolean needsUnit =
+                parameters.state().isPresent() || parameters.enabled().isPresent();
+        Optional<InspectedUnit> known = isCurrent && needsUnit && !unmasks ? inspected : Optional.empty();
         var checkedState = parameters
                 .state()
                 .orElse(parameters.enabled().orElse(false) ? DesiredState.STARTED : DesiredState.STOPPED);
@@ -119,9 +135,23 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
                 .enabled()
                 .filter(enabled ->
                         inspected.filter(found -> hasEnablement(found, enabled)).isEmpty()
+                                || unmasks
                                 || !isBeforeFirstChange(context))
                 .ifPresent(enabled ->
                         actions.add(enabled ? 0 : actions.size(), new UnitEnablementAction.SetEnabled(unit, enabled)));
+        // Masking comes last, so that a rollback unmasks the unit before it starts the unit.
+        parameters
+                .masked()
+                .filter(masked -> masked != isMasked || inspected.isEmpty() || !isBeforeFirstChange(context))
+                .ifPresent(masked ->
+                        actions.add(masked ? actions.size() : 0, new UnitEnablementAction.SetMasked(unit, masked)));
+        if (parameters.daemonReexec()) {
+            actions.addFirst(new RunCommandAction(
+                    List.of("systemctl", "daemon-reexec"),
+                    Optional.empty(),
+                    Duration.ofMinutes(2),
+                    new RunCommandAction.CommandSideEffect.ReversibleSideEffect(RunCommandAction.NO_UNDO_COMMAND)));
+        }
         if (parameters.daemonReload()) {
             actions.addFirst(new SystemdUnitAction.ReloadUnits(ActionExecutionPhase.FORWARD));
         }
@@ -254,11 +284,12 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
         Consumer<ModuleArguments> adapter = arguments -> arguments
                 .alias("name", "service", "unit")
                 .alias("daemon_reload", "daemon-reload")
-                .ignore("sleep", "pattern")
+                .alias("daemon_reexec", "daemon-reexec")
+                .ignore("sleep", "pattern", "runlevel", "arguments", "args")
                 .ignoreIf("use", "auto", "systemd")
                 .ignoreIf("scope", "system")
                 .ignoreIf("no_block", "false", "no")
-                .ignoreIf("masked", "false", "no");
+                .ignoreIf("force", "false", "no");
         return Map.of("service", adapter, "systemd", adapter, "systemd_service", adapter);
     }
 }

@@ -1,17 +1,20 @@
 package dev.runbook.system;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ExtractionOptions;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.model.Checksum;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.api.model.SourcePath;
 import dev.runbook.api.step.AbstractStepType;
@@ -49,7 +52,8 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
             @Doc("Absolute path of an existing directory on the host. Its own owner and mode never change.")
             String dest,
 
-            @Doc("Whether `src` is an absolute path on the host. An earlier step may create that path.")
+            @Doc(
+                    "Whether `src` is an absolute path on the host, which an earlier step may create, or a URL that the host downloads.")
             @Default("false")
             boolean remoteSrc,
 
@@ -75,14 +79,19 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
             Optional<String> owner,
 
             @Doc("Name or ID of the group of the extracted paths.")
-            Optional<String> group) {
+            Optional<String> group,
+
+            @Doc("Whether the server of a URL must have a certificate that the host trusts.") @Default("true")
+            boolean validateCerts,
+
+            @Doc(CommandSettings.ENVIRONMENT_DOC) Map<String, SecretText> environment) {
         public Parameters {
-            if (src.text().contains("://")) {
-                throw new IllegalArgumentException(
-                        "`src` cannot be a URL. Download the archive in an earlier `get-url` step, which verifies its"
-                                + " checksum");
-            }
-            if (remoteSrc) {
+            CommandOptions.validate(environment, List.of(0));
+            if (GetUrlStep.isUrl(src.text())) {
+                if (!remoteSrc) {
+                    throw new IllegalArgumentException("a URL as `src` needs `remote_src: true`");
+                }
+            } else if (remoteSrc) {
                 PathSteps.validatePath("src", src.text());
             }
             if (!dest.equals("/")) {
@@ -147,9 +156,10 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters) {
-        var source = parameters.remoteSrc()
-                ? PathResolution.tidy(parameters.src().text())
-                : TransferAction.RUN_DIRECTORY_PREFIX;
+        var source =
+                parameters.remoteSrc() && !GetUrlStep.isUrl(parameters.src().text())
+                        ? PathResolution.tidy(parameters.src().text())
+                        : TransferAction.RUN_DIRECTORY_PREFIX;
         var requests =
                 new ArrayList<>(FilePlanner.listFactRequests(List.of(toChange(parameters, source, DEFAULT_TIMEOUT))));
         requests.add(new FactRequest.QueryRequest(ReceiptQuery.of(parameters)));
@@ -168,6 +178,19 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
+        if (GetUrlStep.isUrl(parameters.src().text())) {
+            var download = new TransferAction.DownloadUrl(
+                    new CommandOptions.HttpRequest(
+                            SecretText.of(parameters.src().text()), Map.of(), Optional.empty()),
+                    FilePlanner.toStagingPath(context, parameters.dest()),
+                    Checksum.NONE,
+                    parameters.dest(),
+                    "archive",
+                    GetUrlStep.listCurlOptions(parameters.validateCerts()),
+                    parameters.environment(),
+                    context.timeoutOrDefault(DEFAULT_TIMEOUT));
+            return planExtraction(parameters, context, List.of(download), download.path(), Optional.empty());
+        }
         var host = context.predictedHostState();
         if (parameters.remoteSrc()) {
             var source = PathResolution.tidy(parameters.src().text());
@@ -211,7 +234,10 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
     @Override
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
         return Map.of("unarchive", arguments -> {
-            arguments.ignore("list_files").ignoreIf("keep_newer", "false", "no");
+            PathSteps.adaptCommonArguments(arguments)
+                    .ignore("list_files", "io_buffer_size")
+                    .ignoreIf("decrypt", "true", "yes")
+                    .ignoreIf("keep_newer", "false", "no");
             if (!arguments.takeFlag("copy", true)) {
                 arguments.put("remote_src", true);
             }

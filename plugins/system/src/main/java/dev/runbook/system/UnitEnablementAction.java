@@ -29,6 +29,16 @@ sealed interface UnitEnablementAction extends PluginAction {
         return List.of(new Effect.ReloadsUnitFiles());
     }
 
+    private static Execution callSystemctl(ActionId id, String verb, String unit) {
+        return SystemChange.SCRIPT.call(
+                "system_apply",
+                "enablement",
+                "system-links-" + id.record(),
+                "name=" + unit,
+                "verb=" + verb,
+                "timeout=90");
+    }
+
     /** Enables or disables a unit, and records the changed links. */
     @StoredName("unit.set-enabled")
     record SetEnabled(String unit, boolean enabled) implements UnitEnablementAction {
@@ -44,13 +54,7 @@ sealed interface UnitEnablementAction extends PluginAction {
 
         @Override
         public Execution execution(ActionId id) {
-            return SystemChange.SCRIPT.call(
-                    "system_apply",
-                    "enablement",
-                    "system-links-" + id.record(),
-                    "name=" + unit,
-                    enabled ? "verb=enable" : "verb=disable",
-                    "timeout=90");
+            return callSystemctl(id, enabled ? "enable" : "disable", unit);
         }
 
         @Override
@@ -64,7 +68,37 @@ sealed interface UnitEnablementAction extends PluginAction {
         }
     }
 
-    /** Restores the links that {@link SetEnabled} changed. */
+    /** Masks or unmasks a unit, and records the changed link. */
+    @StoredName("unit.set-masked")
+    record SetMasked(String unit, boolean masked) implements UnitEnablementAction {
+        @Override
+        public String describe() {
+            return (masked ? "mask " : "unmask ") + unit;
+        }
+
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return RollbackStrategy.ofActions(new RestoreLinks(unit));
+        }
+
+        @Override
+        public Execution execution(ActionId id) {
+            return callSystemctl(id, masked ? "mask" : "unmask", unit);
+        }
+
+        @Override
+        public ActionResult simulate(SimulatedHost host) {
+            var previous = host.state().getOrDefault("system enabled " + unit, "");
+            if (previous.equals("masked") == masked) {
+                return new ActionResult.UnchangedResult(Duration.ZERO);
+            }
+            host.state().put("system enabled " + unit, masked ? "masked" : "false");
+            host.record().putIfAbsent(unit, previous);
+            return new ActionResult.SuccessResult(Duration.ZERO);
+        }
+    }
+
+    /** Restores the links that {@link SetEnabled} or {@link SetMasked} changed. */
     @StoredName("unit.restore-links")
     record RestoreLinks(String unit) implements UnitEnablementAction, RevertRecordedChange.RecordedUndo {
         @Override

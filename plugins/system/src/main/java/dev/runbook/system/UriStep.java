@@ -51,6 +51,12 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
             @Doc("Whether to follow redirects.") @Default("false")
             boolean followRedirects,
 
+            @Doc("Whether the server must have a certificate that the host trusts.") @Default("true")
+            boolean validateCerts,
+
+            @Doc("Whether to use the proxy that the environment names.") @Default("true")
+            boolean useProxy,
+
             @Doc(CommandSettings.ENVIRONMENT_DOC) Map<String, SecretText> environment,
 
             @Doc(CommandSettings.NO_LOG_DOC) @Default("false")
@@ -125,6 +131,12 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
         if (parameters.followRedirects()) {
             argv.addAll(List.of("--location", "--proto-redir", "=http,https"));
         }
+        if (!parameters.validateCerts()) {
+            argv.add("--insecure");
+        }
+        if (!parameters.useProxy()) {
+            argv.addAll(List.of("--noproxy", "*"));
+        }
         parameters.caPath().ifPresent(path -> argv.addAll(List.of("--cacert", path)));
         parameters.clientCert().ifPresent(path -> argv.addAll(List.of("--cert", path)));
         parameters.clientKey().ifPresent(path -> argv.addAll(List.of("--key", path)));
@@ -134,23 +146,16 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
     @Override
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
         return Map.of("uri", arguments -> {
-            arguments
-                    .ignore("return_content", "timeout")
-                    .ignoreIf("validate_certs", "true", "yes")
-                    .values()
-                    .putIfAbsent("status_code", 200L);
+            arguments.ignore("return_content", "timeout").values().putIfAbsent("status_code", 200L);
+
             var method = arguments.takeText("method", "GET").toUpperCase(Locale.ROOT);
-            var redirects = arguments.takeText("follow_redirects", "safe");
+            var redirects = arguments.take("follow_redirects").orElse("safe").toString();
             arguments
                     .put("method", method)
                     .put(
                             "follow_redirects",
-                            redirects.matches("all|urllib2")
+                            redirects.matches("all|urllib2|yes|true")
                                     || (redirects.equals("safe") && method.matches("GET|HEAD")));
-            if (!(arguments.values().get("body") instanceof Map
-                    || arguments.values().get("body") instanceof List)) {
-                arguments.ignoreIf("body_format", "json");
-            }
         });
     }
 }

@@ -1,7 +1,9 @@
 package dev.runbook.system;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.UrlHostFormatter;
 import dev.runbook.api.step.AbstractStepType;
@@ -15,6 +17,7 @@ import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +46,10 @@ public final class WaitForStep extends AbstractStepType<WaitForStep.Parameters> 
                     + " kubeadm CA, /etc/kubernetes/pki/ca.crt, rather than the system trust store.")
             Optional<String> caFile,
 
-            @Doc("A command that must exit with status 0.") List<String> command) {
+            @Doc("A command that must exit with status 0.") List<String> command,
+
+            @Doc("Seconds to wait before the first check.") @Default("0")
+            int initialDelay) {
         public Parameters {
             long conditionCount = Stream.of(path.isPresent(), unit.isPresent(), url.isPresent(), !command.isEmpty())
                     .filter(isSet -> isSet)
@@ -90,10 +96,23 @@ public final class WaitForStep extends AbstractStepType<WaitForStep.Parameters> 
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return StepPlan.PlannedActions.of(List.of(new WaitForProbeAction(
+        var actions = new ArrayList<Action>();
+        addDelay(actions, parameters.initialDelay());
+        actions.add(new WaitForProbeAction(
                 createProbe(parameters),
                 context.timeoutOrDefault(Duration.ofMinutes(2)),
-                ActionExecutionPhase.FORWARD)));
+                ActionExecutionPhase.FORWARD));
+        return StepPlan.PlannedActions.of(actions);
+    }
+
+    static void addDelay(List<Action> actions, int seconds) {
+        if (seconds > 0) {
+            actions.add(new RunCommandAction(
+                    List.of("sleep", Integer.toString(seconds)),
+                    Optional.empty(),
+                    Duration.ofSeconds(seconds).plusMinutes(1),
+                    new RunCommandAction.CommandSideEffect.NoSideEffect()));
+        }
     }
 
     private static Probe createProbe(Parameters parameters) {
@@ -130,7 +149,8 @@ public final class WaitForStep extends AbstractStepType<WaitForStep.Parameters> 
     public Map<String, Consumer<ModuleArguments>> ansibleModules() {
         return Map.of("wait_for", arguments -> {
             var state = arguments
-                    .ignore("timeout", "delay", "sleep", "connect_timeout", "msg")
+                    .alias("initial_delay", "delay")
+                    .ignore("timeout", "sleep", "connect_timeout", "msg")
                     .takeText("state", "started");
             boolean isPresent = state.matches("started|present");
             if (!isPresent && !state.matches("stopped|absent")) {
@@ -146,6 +166,15 @@ public final class WaitForStep extends AbstractStepType<WaitForStep.Parameters> 
                                 script,
                                 arguments.takeText("host", "127.0.0.1"),
                                 arguments.takeText("port")));
+            } else if (isPresent && arguments.values().containsKey("search_regex")) {
+                arguments.put(
+                        "command",
+                        List.of(
+                                "grep",
+                                "-qzP",
+                                "--",
+                                "(?m)" + arguments.takeText("search_regex"),
+                                arguments.takeText("path")));
             } else {
                 arguments.put("state", isPresent ? "present" : "absent");
             }

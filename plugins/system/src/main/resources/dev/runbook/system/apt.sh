@@ -13,7 +13,14 @@ system_apt_get() { # runner argument...
 }
 
 system_apt_request() { # runner option...
-    if [ "$system_opt_state" = absent ]; then set -- "$@" remove ${system_opt_purge+--purge}; else set -- "$@" install; fi
+    case ${system_opt_global_command-$system_opt_state} in
+        upgrade) set -- "$@" upgrade --with-new-pkgs ;;
+        dist-upgrade | autoremove) set -- "$@" "$system_opt_global_command" ;;
+        absent) set -- "$@" remove ;;
+        *) set -- "$@" install ${system_opt_only_upgrade+--only-upgrade} ;;
+    esac
+    set -- "$@" ${system_opt_purge+--purge} ${system_opt_autoremove+--auto-remove} ${system_opt_fail_on_autoremove+--no-remove} \
+        ${system_opt_default_release+-t "$system_opt_default_release"} ${system_opt_allow_unauthenticated+--allow-unauthenticated}
     system_apt_get "$@" ${system_opt_install_recommends+-o "APT::Install-Recommends=$system_opt_install_recommends"} \
         ${system_opt_allow_downgrade+--allow-downgrades} ${system_opt_allow_change_held_packages+--allow-change-held-packages} \
         -- $system_pending

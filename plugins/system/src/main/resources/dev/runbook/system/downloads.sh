@@ -19,3 +19,11 @@ system_print_checksum_list() { # argument-of-env...
 system_print_extracted_archive() { # destination receipt-name
     rb_print_extracted_archive "$1" "$2"
 }
+
+system_describe_repository_key() { # [variable=value]... curl argument...
+    system_key=$(mktemp)
+    trap 'rm -f -- "$system_key"' EXIT
+    env "$@" --max-time 20 --max-filesize 16777216 >"$system_key" || return
+    if grep -q 'BEGIN PGP PUBLIC KEY BLOCK' "$system_key"; then system_format=armored; else system_format=binary; fi
+    printf '%s %s' "$(sha256sum <"$system_key" | cut -c -64)" "$system_format"
+}

@@ -1,11 +1,15 @@
 # shellcheck shell=sh disable=SC2154 # variables are shared with the engine and the other files of this script
-# Enables and disables units. The opposite command is not an undo: `disable` also removes links that were made by hand,
+# Enables, disables and masks units. The opposite command is not an undo: `disable` also removes links that were made by hand,
 # and both commands follow Also= to units that may have been in either state. The undo therefore restores the links.
 
 system_enablement_apply() {
     if ! system_has_begun; then
         [ -d /run/systemd/system ] || rb_refuse "this host does not run systemd"
         case $system_opt_verb/$(systemctl is-enabled -- "$system_opt_name" 2>/dev/null || :) in
+            mask/masked) rb_exit_already_done ;;
+            mask/* | unmask/masked) ;;
+            unmask/masked-runtime) rb_refuse "$system_opt_name is masked in /run, which a rollback does not restore" ;;
+            unmask/*) rb_exit_already_done ;;
             */ | */not-found) rb_refuse "systemd has no unit $system_opt_name" ;;
             enable/masked*) rb_refuse "$system_opt_name is masked" ;;
             */static | */generated | */transient | enable/enabled) rb_exit_already_done ;;

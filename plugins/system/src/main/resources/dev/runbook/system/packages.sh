@@ -15,6 +15,9 @@ system_choose_manager() {
         command -v "$system_opt_use" >/dev/null || rb_refuse "this host has neither apt nor dnf. Use a \`command\` step"
     fi
     command -v "$system_opt_use" >/dev/null || rb_refuse "this host has no $system_opt_use. Correct or remove \`use\`"
+    system_item=${system_opt_global_command-}${system_opt_autoremove-}${system_opt_only_upgrade-}${system_opt_fail_on_autoremove-}
+    [ "$system_opt_use" = apt ] || [ -z "$system_item${system_opt_default_release-}" ] ||
+        rb_refuse "this step has an option that works only with apt. Use a \`command\` step"
     # With SYSTEMD_OFFLINE, the scripts of a package can enable units, but cannot start, stop or restart them. Unlike
     # policy-rc.d, a variable also covers direct calls of systemctl, and cannot be left behind by a crash.
     export SYSTEMD_OFFLINE=1 NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none
@@ -31,7 +34,7 @@ system_resolve_packages() { # refresh|cached
         if system_manager is_installed "$system_item"; then system_state=present; else system_state=absent; fi
         [ "$system_state" = "$system_opt_state" ] || system_pending="$system_pending $system_item"
     done
-    [ -n "$system_pending" ] || return 0
+    [ -n "$system_pending${system_opt_global_command-}" ] || return 0
     [ "$1" = cached ] || system_manager refresh
     system_transaction=$(system_manager resolve)
 }
@@ -178,7 +181,7 @@ system_package_apply() {
         system_begin_snapshot "$(system_print_package_scope)"
     fi
     system_control_units stop $(cat "$system_record/stopped")
-    [ -z "$system_pending" ] || system_manager commit
+    [ -z "$system_pending${system_opt_global_command-}" ] || system_manager commit
     system_manager keep_holds
     system_systemctl daemon-reload
     [ -z "${system_opt_start_services-}" ] || system_start_new_units

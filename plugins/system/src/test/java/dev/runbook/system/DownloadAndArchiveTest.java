@@ -75,6 +75,47 @@ class DownloadAndArchiveTest extends LocalShellsTestBase {
     }
 
     @Test
+    void extractsUrlUnlessItsPathExists() throws Exception {
+        var steps = toRunbook("unarchive: {src: '%s/archive', remote_src: true, dest: DIR/dest, creates: DIR/dest/app}"
+                .formatted(url));
+
+        assertSucceeds(steps);
+        assertSucceeds(steps);
+
+        assertThat(directory.resolve("dest/app/conf")).hasContent("new");
+        assertThat(requests).hasSize(1);
+    }
+
+    @Test
+    void aptSourceMeetsContract() throws Exception {
+        StepContract.forSteps(
+                        "- apt-source: {name: app, directory: $DIR, fields: {signed_by: '%s/archive'}}".formatted(url))
+                .withFile("sources.list.d/app.sources", "old")
+                .withoutComparingSimulation()
+                .verify();
+    }
+
+    @Test
+    void namesRepositoryKeyAfterItsFormat() throws Exception {
+        shell("mkdir dest/sources.list.d; echo '-----BEGIN PGP PUBLIC KEY BLOCK-----' >key.gpg");
+        var steps = toRunbook(
+                "deb822_repository: {name: My_App, directory: DIR/dest, suites: [a, b], by_hash: 'true', signed_by: '%s/key.gpg'}"
+                        .formatted(url));
+
+        assertSucceeds(steps);
+
+        var key = directory.resolve("dest/keyrings/my-app.asc");
+        assertThat(key).hasSameBinaryContentAs(directory.resolve("key.gpg"));
+        assertThat(directory.resolve("dest/sources.list.d/my-app.sources"))
+                .hasContent("By-Hash: yes\nX-Repolib-Name: My_App\nSigned-By: " + key + "\nSuites: a b\nTypes: deb");
+        try (var second = prepare(steps)) {
+            assertThat(second.plan().hasChanges()).isFalse();
+        }
+        assertSucceeds(steps.replace("suites:", "state: absent, suites:"));
+        assertThat(shell("find dest -type f")).isEmpty();
+    }
+
+    @Test
     void extractionMeetsContract() throws Exception {
         StepContract.forSteps("- unarchive: {src: %s/archive, dest: $DIR, extra_opts: [--strip-components, '1']}"
                         .formatted(directory))

@@ -24,7 +24,10 @@ class RebootStepTest {
             // Without a running member, the plan consists of the reboot alone.
             host.exec("systemctl disable --now etcd");
 
-            host.createContract("- reboot:", "true", "systemctl is-active ssh")
+            host.createContract(
+                            "- reboot: {post_reboot_delay: 1, test_command: systemctl is-active ssh}",
+                            "true",
+                            "systemctl is-active ssh")
                     .changing(StepContract.Change.EVERY_RUN)
                     .verify();
         }

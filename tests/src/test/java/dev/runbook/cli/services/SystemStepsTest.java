@@ -88,6 +88,7 @@ class SystemStepsTest {
         apt    | {'name': 'demo-lib', 'state': 'absent'} | deb demo
         apt    | {'name': 'demo'} | deb demo=1:1; dpkg -r demo
         apt    | {'name': 'demo-next'} | deb demo
+            apt    | {'name': ['demo', 'haproxy'], 'state': 'latest', 'only_upgrade': true} | deb demo=1:1
         apt    | {'name': 'demo-lib', 'update_cache': true} | deb demo-lib; dpkg -r demo-lib
         dnf    | {'name': 'demo'} | mkdir /var/lib/demo; echo mine >/var/lib/demo/data; echo mine >/usr/bin/demo
         dnf    | {'name': 'demo-1-1', 'allow_downgrade': true} | yum demo-2
@@ -104,6 +105,36 @@ class SystemStepsTest {
         """)
     void alsoMatchesAnsible(String module, String parameters, String setup) throws Exception {
         matchesAnsible(module, parameters, setup);
+    }
+
+    @Tag("thorough")
+    @Test
+    void upgradesAllPackagesAndRemovesUnusedOnes() throws Exception {
+        var upgrade = "- package: {upgrade: dist}\n";
+        assertRollbackRestoresHost("deb demo=1:1", upgrade);
+        apply("- apt: {upgrade: yes}\n", Ending.SUCCEEDED);
+        assertThat(run("cat /usr/bin/demo; apt-mark auto demo >/dev/null")).isEqualTo("2");
+
+        apply("- apt: {autoremove: yes}\n", Ending.SUCCEEDED);
+
+        assertThat(run("test -e /usr/bin/demo || echo removed")).isEqualTo("removed");
+    }
+
+    @Test
+    void masksAndUnmasksUnit() throws Exception {
+        var mask = "- service: {name: demo, state: stopped, masked: true}\n";
+        var status = "systemctl is-enabled demo || :; systemctl is-active demo || :";
+        assertRollbackRestoresHost("deb demo", mask);
+
+        apply(mask, Ending.SUCCEEDED);
+        assertThat(run(status)).isEqualTo("masked\ninactive");
+
+        apply("""
+        - {systemd: {name: demo, masked: false, state: started, daemon_reexec: true}, register: unit, failed_when: unit.status.LoadState != 'masked'}
+        - {systemd: {name: demo}, register: unit, failed_when: unit.status.ActiveState != 'active'}
+        - {ansible.builtin.user: {name: root}, register: account, failed_when: "[account.uid, account.home] != [0, '/root']"}
+        """, Ending.SUCCEEDED);
+        assertThat(run(status)).isEqualTo("enabled\nactive");
     }
 
     @Test

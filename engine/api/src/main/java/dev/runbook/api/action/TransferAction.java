@@ -108,9 +108,19 @@ public sealed interface TransferAction extends Action {
         }
     }
 
-    /** Downloads a file from a host to the runbook controller and verifies its SHA-256 checksum. */
+    /**
+     * Downloads a file from a host to the runbook controller and verifies its SHA-256 checksum.
+     *
+     * @param replaces whether the download replaces a regular file with other content. Empty means false.
+     */
     @StoredName("transfer.fetch")
-    record FetchFile(String path, Path target, Duration deadline) implements TransferAction {
+    record FetchFile(String path, Path target, Duration deadline, Optional<Boolean> replaces)
+            implements TransferAction {
+        /** Creates a download that fails if the target exists with other content. */
+        public FetchFile(String path, Path target, Duration deadline) {
+            this(path, target, deadline, Optional.empty());
+        }
+
         @Override
         public String describe() {
             return "download " + path + " to " + target;

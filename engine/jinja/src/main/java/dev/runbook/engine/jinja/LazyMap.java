@@ -1,6 +1,7 @@
 package dev.runbook.engine.jinja;
 
 import dev.runbook.api.model.EvaluationGuard;
+import dev.runbook.api.model.Problem;
 import dev.runbook.engine.jinja.JinjaValue.Undefined;
 import java.util.AbstractMap;
 import java.util.Collection;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class LazyMap extends AbstractMap<Object, Object> {
     /**
      * The key under which any mapping lists the keys that Ansible's mapping has in addition, or {@code *} for all keys
-     * but those that only some results have. Reading such a key fails. Unlike a fallback, an entry survives copies and JSON.
+     * but those that only some results have and those listed as {@code !KEY}.
+     * Reading such a key fails. Unlike a fallback, an entry survives copies and JSON.
      */
     public static final String UNAVAILABLE_KEYS = "_unavailable";
 
@@ -85,10 +87,16 @@ public final class LazyMap extends AbstractMap<Object, Object> {
         if (map.get(UNAVAILABLE_KEYS) instanceof List<?> names
                 && (names.contains(key)
                         || (names.contains("*")
+                                && !names.contains("!" + key)
                                 && !key.toString()
                                         .matches(
                                                 "skip\\w+|unreachable|msg|rc|std(out|err)(_lines)?|attempts|results|json|failed_when_result")))) {
-            throw JinjaException.unsupported("the field \"" + key + "\" of this result");
+            throw JinjaException.of(
+                    JinjaException.Kind.UNSUPPORTED,
+                    Problem.onCommandLine(
+                            "ansible-construct",
+                            "the field \"" + key + "\" of this result is not supported",
+                            "check the spelling. docs/reference/modules.md lists the fields of each module"));
         }
         return map instanceof LazyMap lazy ? lazy.fallback.apply(key) : createUndefinedEntry(key);
     }

@@ -6,6 +6,7 @@ import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.CommandText;
+import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.formats.text.CommandWrappers;
@@ -15,12 +16,13 @@ import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.expression.ExpressionErrors;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,24 +43,34 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)|\\$\\{(\\w+)}|^~(?=/|$)|[^$]+|\\$");
 
     private static final Pattern EXPANDABLE_WORD = Pattern.compile("(?s)~(/.*)?|.*\\$\\{?[A-Za-z_].*");
-    private static final Pattern UNEXPANDED_PATH = Pattern.compile("(?s)~[^/].*|.*\\$[{\\w].*");
+    private static final Pattern SCRIPT_CALL = Pattern.compile("(?s)\\s*(\"[^\"]+\"|'[^']+'|\\S+)(.*)");
 
     Optional<Outcome> find(String module) {
         return Optional.ofNullable(
                 switch (module) {
-                    case "command", "shell", "raw" -> createCommand(!module.equals("command"));
+                    case "command", "shell", "raw" -> createCommand(!module.equals("command"), Optional.empty());
+                    case "script" -> createScript();
+                    case "wait_for" ->
+                        Collections.disjoint(arguments.values().keySet(), List.of("port", "path"))
+                                ? createSleep()
+                                : null;
+                    case "systemd", "systemd_service" ->
+                        arguments.values().keySet().equals(Set.of("name")) ? createUnitRead() : null;
                     case "stat" -> {
                         var path = arguments
                                 .alias("path", "dest", "name")
                                 .alias("checksum_algorithm", "checksum", "checksum_algo")
                                 .takeText("path");
-                        var algorithm =
-                                arguments.ignore("get_mime", "get_attributes").takeText("checksum_algorithm", "sha1");
+                        var algorithm = arguments
+                                .ignore("get_mime", "mime", "mime_type", "mime-type")
+                                .ignore("get_attributes", "attr", "attributes")
+                                .ignoreIf("get_selinux_context", "false", "no")
+                                .takeText("checksum_algorithm", "sha1");
                         yield createRead(
                                 "read the status of " + path,
                                 text -> Map.of("stat", Values.parseJson(text)),
                                 "stat",
-                                requireExpanded(path),
+                                new HostPaths(scope).resolve(path),
                                 arguments.takeFlag("follow", false) ? "-L" : "",
                                 arguments.takeFlag("get_checksum", true) ? algorithm : "");
                     }
@@ -69,7 +81,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                                 "read " + path,
                                 text -> Map.of("content", text, "encoding", "base64", "source", path),
                                 "slurp",
-                                requireExpanded(path));
+                                new HostPaths(scope).resolve(path));
                     }
                     case "ping", "wait_for_connection" -> createPing();
                     case "find" -> createSearch();
@@ -94,35 +106,63 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
     }
 
     private Outcome createSearch() {
-        var paths =
-                splitList(arguments.alias("paths", "name", "path").take("paths").orElse(List.of()));
-        var patterns = splitList(
-                arguments.alias("patterns", "pattern").take("patterns").orElse("*"));
-        var type = Map.of("file", "f", "directory", "d", "link", "l", "any", "f,d,l,p,s,b,c")
-                .get(arguments.takeText("file_type", "file"));
-        if (type == null || paths.isEmpty() || !paths.stream().allMatch(path -> path.startsWith("/"))) {
-            throw new IllegalArgumentException(
-                    "find needs absolute `paths`, and file, directory, link or any as `file_type`");
-        }
-        var words = new ArrayList<>(paths);
-        words.addAll(List.of(
-                "-mindepth", "1", "-maxdepth", arguments.takeFlag("recurse", false) ? "999" : "1", "-type", type));
-        words.addAll(
-                arguments.takeFlag("hidden", false)
-                        ? List.of("(", "-false")
-                        : List.of("!", "-name", ".*", "(", "-false"));
-        // In Python's patterns, a backslash and a caret after a bracket are ordinary characters.
-        patterns.forEach(pattern -> words.addAll(
-                List.of("-o", "-name", pattern.replace("\\", "\\\\").replace("[^", "[\\^"))));
-        words.add(")");
+        var search = new FileSearch(arguments, new HostPaths(scope));
         return createRead(
-                "list the files in " + String.join(", ", paths),
-                text -> {
-                    var files = Values.toList(Values.parseJson(text));
-                    return Map.of("files", files, "matched", (long) files.size());
-                },
+                search.describe(),
+                search::selectFiles,
                 "find",
-                words.toArray(String[]::new));
+                search.listFindArguments().toArray(String[]::new));
+    }
+
+    private Outcome createUnitRead() {
+        var name = arguments.takeText("name");
+        return createRead(
+                "read the status of " + name,
+                text -> Map.of("name", name, "status", ModuleResult.parseProperties(text)),
+                "unit",
+                name);
+    }
+
+    /** Without a port and a path, {@code wait_for} sleeps until its timeout. */
+    private Outcome createSleep() {
+        arguments.ignore("host", "sleep", "connect_timeout", "msg", "state");
+        long seconds =
+                Long.parseLong(arguments.takeText("delay", "0")) + Long.parseLong(arguments.takeText("timeout", "300"));
+        var action = new RunCommandAction(
+                        List.of("sleep", Long.toString(seconds)),
+                        Optional.empty(),
+                        Duration.ofSeconds(seconds).plusMinutes(1),
+                        new CommandSideEffect.NoSideEffect())
+                .withOptions(CommandOptions.of(Map.of(), List.of(0)));
+        return new Outcome.Command(action, Outcome.Purpose.REQUEST, _ -> Map.of("elapsed", seconds));
+    }
+
+    /** A script is a command that gets the file on its standard input. As in Ansible, a shell parses the arguments. */
+    private Outcome createScript() {
+        var line = arguments
+                .alias("cmd", FreeForm.TEXT)
+                .ignoreIf("decrypt", "true", "yes")
+                .takeText("cmd");
+        var call = SCRIPT_CALL.matcher(line);
+        if (!call.matches()) {
+            throw new IllegalArgumentException("the name of the script must not be empty");
+        }
+        var files = scope.expansion.files;
+        var path = files.locate("files", call.group(1).replaceAll("^[\"']|[\"']$", ""), scope.task, scope.play);
+        var launch = arguments.takeText("executable", "") + " \"$0\"" + call.group(2);
+        arguments
+                .put(
+                        "argv",
+                        List.of("sh", "-c", readScript("script"), "script", String.valueOf(path.getFileName()), launch))
+                .put("stdin", files.readText(path))
+                .put("stdin_add_newline", false)
+                .put("expand_argument_vars", false);
+        return createCommand(
+                /* usesShell= */ false, Optional.of("run the script " + SecretMasker.maskSecrets(line.strip())));
+    }
+
+    static String readScript(String name) {
+        return ShellScript.of(CommandModules.class, name + ".sh").readText().replaceAll("(?m)^#.*\n", "");
     }
 
     static List<String> splitList(Object value) {
@@ -166,8 +206,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
 
     private RunCommandAction createReadAction(
             String description, Optional<String> directory, String script, String... words) {
-        var text =
-                ShellScript.of(CommandModules.class, script + ".sh").readText().replaceAll("(?m)^#.*\n", "");
+        var text = readScript(script);
         return new RunCommandAction(
                 switchUser(prepend(List.of("sh", "-c", text, script), List.of(words))),
                 directory,
@@ -177,7 +216,7 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 Optional.of(CommandOptions.of(Map.of(), List.of(0))));
     }
 
-    private Outcome createCommand(boolean usesShell) {
+    private Outcome createCommand(boolean usesShell, Optional<String> description) {
         arguments.alias("cmd", FreeForm.TEXT).ignore("warn").ignoreIf("strip_empty_ends", "true");
         var words = arguments.take("argv").map(Values::toList).map(CommandModules::splitList);
         if (arguments.values().get("cmd") instanceof JinjaValue.Secret) {
@@ -211,22 +250,21 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         }
         var launcher = switchUser(List.of());
         argv = prepend(launcher, argv);
+        var hostPaths = new HostPaths(scope);
         var directory =
-                Optional.of(requireExpanded(arguments.takeText("chdir", ""))).filter(text -> !text.isEmpty());
+                Optional.of(hostPaths.resolve(arguments.takeText("chdir", ""))).filter(text -> !text.isEmpty());
         if (directory.isEmpty() && new TaskUser(scope).isLocal()) {
             directory = Optional.of(scope.play.directory.toString());
         }
-        if (directory.orElse("").startsWith("~")) {
-            throw Refusals.unsupported("~ in `chdir`", "write out the path");
-        }
-        var creates = requireExpanded(arguments.takeText("creates", ""));
-        var removes = requireExpanded(arguments.takeText("removes", ""));
+
+        var creates = hostPaths.expand(arguments.takeText("creates", ""));
+        var removes = hostPaths.expand(arguments.takeText("removes", ""));
         var action = new RunCommandAction(
                 argv,
                 directory,
                 TaskEvaluator.findTimeout(scope).orElse(DEFAULT_TIMEOUT),
                 readSideEffect(argv, prepend(launcher, List.of(usesShell ? shell : "/bin/sh", "-c"))),
-                Optional.empty(),
+                isPrivate ? Optional.empty() : description,
                 Optional.of(CommandOptions.of(environment, List.of(0))));
         Optional<Outcome.Command> skipCheck = Optional.empty();
         if (!creates.isEmpty() || !removes.isEmpty()) {
@@ -253,9 +291,12 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
         return fields;
     }
 
-    private static Map<String, Object> describeSkippedCommand(Object command, CommandResult output) {
+    private Map<String, Object> describeSkippedCommand(Object command, CommandResult output) {
         var fields = new HashMap<>(describeCommand(command, output));
         fields.put("changed", false);
+        if (scope.task.getModule().equals("script")) {
+            fields.put("skipped", true);
+        }
         fields.put(
                 "msg",
                 output.stdout()
@@ -317,14 +358,6 @@ record CommandModules(TaskScope scope, ModuleArguments arguments) {
                 .findOtherUser()
                 .map(user -> prepend(List.of("/sbin/runuser", "-u", user, "--"), argv))
                 .orElse(argv);
-    }
-
-    /** Ansible expands these forms. Taken literally, they would hide a file, and a guarded command would overwrite it. */
-    private static String requireExpanded(String path) {
-        if (UNEXPANDED_PATH.matcher(path).matches()) {
-            throw Refusals.unsupported("$NAME or ~USER in a path", "write out the path");
-        }
-        return path;
     }
 
     private static List<String> prepend(List<String> wrapper, List<String> argv) {

@@ -108,9 +108,19 @@ final class HostReads {
     }
 
     String getHome(InventoryHost host, String user) {
-        var lines = query(host, "getent passwd \"$0\" | cut -d : -f 6", user);
-        if (!lines.isEmpty()) {
-            return lines.getFirst();
+        var script = "echo \"home=$(getent passwd \"$0\" | cut -d : -f 6)\"";
+        var lines = query(host, script, user);
+        if (lines.isEmpty()) {
+            // A simulated host does not answer.
+            return user.equals("root") ? "/root" : "/home/" + user;
+        }
+        if (lines.getFirst().startsWith("home=/")) {
+            return lines.getFirst().substring("home=".length());
+        }
+        // An earlier task may create the user.
+        answers.remove(new Query(host.name(), createScript(script, user)));
+        if (expansion.writer.hasPendingChanges()) {
+            throw MissingValueException.pending("the home directory of " + user);
         }
         if (!expansion.stages.isUpToDate()) {
             throw MissingValueException.unknown("the home directory of " + user);
@@ -126,7 +136,7 @@ final class HostReads {
         if (expansion.writer.hasPendingChanges()) {
             throw MissingValueException.pending("the account of " + user);
         }
-        var entry = read(host, createQuery("getent passwd -- \"$0\" | cut -d : -f 4,6", user));
+        var entry = read(host, createScript("getent passwd -- \"$0\" | cut -d : -f 4,6", user));
         var fields = entry.map(CommandResult::stdout).orElse("").strip().split(":", 2);
         if (fields.length == 2) {
             return new Account(fields[0], fields[1]);
@@ -137,6 +147,21 @@ final class HostReads {
         throw new JinjaException(
                 JinjaException.Kind.UNDEFINED,
                 entry.isPresent() ? "user " + user + " does not exist" : "cannot look up user " + user);
+    }
+
+    Optional<String> findEnvironmentVariable(InventoryHost host, String name) {
+        var value = query(host, "printenv \"$0\"", name).stream().findFirst();
+        return value.isEmpty() && name.equals("HOME")
+                ? Optional.of(getHome(host, getUsers(host).getFirst()))
+                : value;
+    }
+
+    /** Creates a read-only command that runs a script. The first word is {@code $0}. */
+    static RunCommandAction createScript(String script, String... words) {
+        var argv = new ArrayList<>(List.of("sh", "-c", script));
+        argv.addAll(List.of(words));
+        return new RunCommandAction(argv, Optional.empty(), Duration.ofMinutes(2), new CommandSideEffect.NoSideEffect())
+                .withOptions(CommandOptions.of(Map.of(), List.of(0)));
     }
 
     /** Returns where a copy has put a file, given a destination that may be a directory. */
@@ -153,21 +178,12 @@ final class HostReads {
 
     /** Returns the lines that a read-only script prints. It runs once for each host and value of {@code $0}. */
     private List<String> query(InventoryHost host, String script, String argument) {
-        var action = createQuery(script, argument);
+        var action = createScript(script, argument);
         return answers.computeIfAbsent(
                 new Query(host.name(), action),
                 _ -> read(host, action)
                         .map(result -> result.stdout().lines().toList())
                         .orElse(List.of()));
-    }
-
-    private static RunCommandAction createQuery(String script, String argument) {
-        return new RunCommandAction(
-                        List.of("sh", "-c", script, argument),
-                        Optional.empty(),
-                        Duration.ofSeconds(30),
-                        new CommandSideEffect.NoSideEffect())
-                .withOptions(CommandOptions.of(Map.of(), List.of(0)));
     }
 
     /** Runs a command outside the stages. Returns empty if the host is simulated or the command does not succeed. */

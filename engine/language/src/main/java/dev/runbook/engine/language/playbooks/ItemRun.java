@@ -58,6 +58,7 @@ final class ItemRun {
     private Concealment concealment = Concealment.NONE;
     private Optional<TaskEvaluator.Evaluation> evaluation = Optional.empty();
     private Optional<HostStep> step = Optional.empty();
+    private ModuleResult.Before before = ModuleResult.Before.UNKNOWN;
     private long attempts;
     private Optional<InventoryHost> factOwner = Optional.empty();
     private Supplier<Map<Object, Object>> result = () -> TaskResults.SKIPPED;
@@ -345,6 +346,9 @@ final class ItemRun {
     /** Returns whether the interpreter must see the item's result before any later step runs. */
     private boolean isJudged(TaskEvaluator.Evaluation evaluated) {
         return evaluated.ignoresErrors()
+                || findModuleResult(evaluated)
+                        .filter(source -> !source.observed().isEmpty())
+                        .isPresent()
                 || evaluated.retries() > 0
                 || owner.state.rescueDepth > 0
                 || owner.isInAlways
@@ -390,15 +394,45 @@ final class ItemRun {
                                         "rc", 0L, "stderr", "", "user_input", "", "delta", duration.toSeconds()))));
             }
             case Outcome.Message(var text) -> printMessage(evaluated, text);
-            case Outcome.Change(var type, var parameters, var flags, var destination, var _) -> {
-                owner.state.moduleFlags.addAll(flags);
-                var written = write(
-                        createKind(type, evaluated, evaluated.timeout()), parameters, describeEffects(destination));
-                awaitResult(evaluated, written, Trigger.of(written));
-            }
+            case Outcome.Change bound -> prepareChange(evaluated, bound);
             case Outcome.Command command when command.skipCheck().isPresent() -> checkPaths(evaluated, command);
             case Outcome.Command command -> runCommand(evaluated, command);
         }
+    }
+
+    private static Optional<ModuleResult> findModuleResult(TaskEvaluator.Evaluation evaluated) {
+        return evaluated.outcome() instanceof Outcome.Change bound ? bound.result() : Optional.empty();
+    }
+
+    private void prepareChange(TaskEvaluator.Evaluation evaluated, Outcome.Change bound) {
+        var source = bound.result().filter(ModuleResult::needsEarlierState);
+        if (source.isEmpty()) {
+            writeChange(evaluated, bound);
+            return;
+        }
+        continueAfterStage(Duration.ZERO, () -> {
+            before = source.get().readBefore();
+            if (before.backup().isPresent()) {
+                writeAddedStep(evaluated, source.get().createBackupStep(before));
+            }
+            writeChange(evaluated, bound);
+        });
+    }
+
+    private void writeChange(TaskEvaluator.Evaluation evaluated, Outcome.Change bound) {
+        owner.state.moduleFlags.addAll(bound.flags());
+        var written = write(
+                createKind(bound.type(), evaluated, evaluated.timeout()),
+                bound.parameters(),
+                describeEffects(bound.destination()));
+        awaitResult(evaluated, written, Trigger.of(written));
+    }
+
+    /** Writes a step to which the keywords that judge the task do not apply. */
+    private void writeAddedStep(TaskEvaluator.Evaluation evaluated, Outcome.Change added) {
+        var kind = new StepWriter.Kind(
+                added.type(), evaluated.delegate().map(InventoryHost::name), false, Optional.empty());
+        write(kind, added.parameters(), describeEffects(before.backup()));
     }
 
     Object toVariable(Object value) {
@@ -508,10 +542,18 @@ final class ItemRun {
             written.finish(runProbe(evaluated));
             if (!written.hasResult()) {
                 return TaskResults.createUnknown(
-                        evaluated.outcome(), written.createMissingResultError().subject());
+                        task.getModule(),
+                        evaluated.outcome(),
+                        written.createMissingResultError().subject());
             }
         }
         var fields = TaskResults.ofStep(evaluated.outcome(), written.getResult());
+        findModuleResult(evaluated).ifPresent(source -> {
+            if (!TaskResults.isSet(fields, "failed") && !TaskResults.isSet(fields, "skipped")) {
+                source.addFields(before, fields);
+            }
+            source.findBackupRemoval(before, fields).ifPresent(removal -> writeAddedStep(evaluated, removal));
+        });
         if (typed.isPresent()
                 && evaluated.outcome() instanceof Outcome.Change bound
                 && task.getModule().equals("command")
@@ -732,7 +774,8 @@ final class ItemRun {
     }
 
     private void forgetResult(String subject, boolean mayChange) {
-        var unknown = TaskResults.createUnknown(findOutcome().orElseGet(Outcome.Passed::new), subject);
+        var unknown =
+                TaskResults.createUnknown(task.getModule(), findOutcome().orElseGet(Outcome.Passed::new), subject);
         result = () -> unknown;
         change = mayChange ? Trigger.unknown(subject) : Trigger.NEVER;
     }
@@ -782,7 +825,7 @@ final class ItemRun {
             if (missing.isPending() || guess.isEmpty()) {
                 throw missing;
             }
-            return TaskResults.createUnknown(guess.get(), missing.subject());
+            return TaskResults.createUnknown(task.getModule(), guess.get(), missing.subject());
         };
     }
 

@@ -50,7 +50,7 @@ record Lookups(TaskScope scope) {
         }
         boolean skips = name.equals("first_found") && options.takeFlag("skip", false);
         boolean strips = name.equals("file") && options.takeFlag("rstrip", true);
-        TaskScope.requireNoneLeft(options);
+        TaskScope.requireNoneLeft("lookup", options);
         if (name.equals("file") || name.equals("fileglob")) {
             files.requireCurrentFiles(scope.state.name());
         }

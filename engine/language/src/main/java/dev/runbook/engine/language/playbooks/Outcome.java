@@ -52,13 +52,15 @@ sealed interface Outcome {
      * @param flags the host's {@link ModuleArguments#flags} after the task
      * @param destination the path at or below which the step writes, if its arguments name one
      * @param resultPaths the field {@code dest} or {@code path} of the result. Read it only after the step has succeeded.
+     * @param result the source of the other fields, if the task registers its result
      */
     record Change(
             StepType<?> type,
             Record parameters,
             Set<String> flags,
             Optional<String> destination,
-            Map<String, Supplier<String>> resultPaths)
+            Map<String, Supplier<String>> resultPaths,
+            Optional<ModuleResult> result)
             implements Outcome {}
 
     /**

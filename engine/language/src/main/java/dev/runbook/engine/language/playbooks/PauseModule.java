@@ -4,6 +4,7 @@ import dev.runbook.api.step.ModuleArguments;
 import dev.runbook.engine.jinja.Values;
 import dev.runbook.engine.language.bind.PrivateValues;
 import java.time.Duration;
+import java.util.Map;
 
 /** The module {@code pause}. Without a duration, it is the step {@code confirm}. */
 record PauseModule(TaskScope scope, ModuleArguments arguments) {
@@ -33,6 +34,6 @@ record PauseModule(TaskScope scope, ModuleArguments arguments) {
                 .catalog
                 .find("confirm")
                 .orElseThrow(() -> Refusals.unsupported("a prompt without the step type confirm", "set `seconds`"));
-        return new StepModules(scope, arguments.put("question", question)).bindParameters(type, "pause");
+        return new StepModules(scope, arguments.put("question", question)).bindParameters(type, "pause", Map.of());
     }
 }

@@ -114,7 +114,7 @@ record PlayReader(Expansion expansion, Play play) {
     /** Reads the file that {@code include} names, as the children of {@code parent}. */
     List<PlayNode> readTaskFile(ModuleArguments arguments, Task include, Task parent) {
         var name = arguments.alias("file", FreeForm.TEXT).takeText("file");
-        TaskScope.requireNoneLeft(arguments);
+        TaskScope.requireNoneLeft("include", arguments);
         var path = expansion.stages.evaluate(include, () -> expansion.files.locateTasks(name, include, play));
         return readTasks(Optional.of(expansion.files.read(path)), parent);
     }
@@ -129,7 +129,7 @@ record PlayReader(Expansion expansion, Play play) {
             arguments.take(part + "_from").ifPresent(file -> files.put(part, file.toString()));
         }
         boolean validates = arguments.takeFlag("rolespec_validate", true);
-        TaskScope.requireNoneLeft(arguments);
+        TaskScope.requireNoneLeft("include", arguments);
         var entry = Task.filter(parent.own(), "vars"::equals);
         // The parameters of the enclosing role override those of the included roles.
         var inside =

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds and reads the files of a playbook by Ansible's search rules. Methods throw {@link JinjaException}. */
@@ -49,6 +50,10 @@ final class PlaybookFiles {
     /** The destination of a step that may write any file. */
     static final Path ANYWHERE = Path.of("/");
 
+    /** Matches {@code a.b}, {@code a['b']}, {@code a[0].b} and {@code attribute='b'}. */
+    private static final Pattern FIELD_ACCESS =
+            Pattern.compile("\\b(\\w++)['\"\\]]*+(?:\\.get\\(['\"]|\\.|[\\[=(]['\"])(?=(\\w+))");
+
     private static final String WRITTEN_FILE = "a file that an earlier task may write on the controller";
 
     final InvocationEnvironment environment;
@@ -59,6 +64,11 @@ final class PlaybookFiles {
     private final Map<Path, YamlValue> documents = new LinkedHashMap<>();
     private final Map<Path, JinjaTemplate> templates = new HashMap<>();
     private final Map<Scalar, JinjaTemplate> conditions = new HashMap<>();
+
+    /** Unlike {@link #documents}, this outlasts a stage, as do the tasks that have come from these files. */
+    private final Map<Path, YamlValue> firstVersions = new HashMap<>();
+
+    private final Map<Path, Set<String>> fieldAccesses = new HashMap<>();
     private final Set<Path> sources = new LinkedHashSet<>();
 
     /** The reads of the current stage. */
@@ -133,10 +143,30 @@ final class PlaybookFiles {
                 .findFirst()
                 .orElse(InventoryHost.IMPLICIT_LOCALHOST)
                 .origin();
-        return documents.computeIfAbsent(
+        var document = documents.computeIfAbsent(
                 path.normalize(),
                 file -> origin.readFile(file, formatPath(file), problems)
                         .orElseThrow(() -> Refusals.create(Refusals.FOLLOW_ON, "", "")));
+        firstVersions.putIfAbsent(path.normalize(), document);
+        return document;
+    }
+
+    /** Returns whether the task, or a YAML file that has been read so far, may select a field of a registered result. */
+    boolean mentionsField(Task task, String variable, String field) {
+        var all = new ArrayList<>(List.of(listFieldAccesses(task.own())));
+        firstVersions.forEach(
+                (path, document) -> all.add(fieldAccesses.computeIfAbsent(path, _ -> listFieldAccesses(document))));
+        return all.stream()
+                .anyMatch(found -> found.contains(variable + "." + field)
+                        || (found.contains(variable + ".results") && found.contains(field)));
+    }
+
+    private static Set<String> listFieldAccesses(YamlValue document) {
+        var found = new HashSet<String>();
+        document.streamScalars()
+                .flatMap(scalar -> FIELD_ACCESS.matcher(scalar.text()).results())
+                .forEach(access -> found.addAll(List.of(access.group(1) + "." + access.group(2), access.group(2))));
+        return found;
     }
 
     String readText(Path path) {

@@ -12,7 +12,9 @@ import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepType;
+import dev.runbook.engine.formats.yaml.YamlValue;
 import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.JinjaTemplate;
 import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.Values;
@@ -29,7 +31,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The modules for which the step types of plugins stand. */
 record StepModules(TaskScope scope, ModuleArguments arguments) {
@@ -38,12 +42,19 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
     }
 
     private <P extends Record> Outcome bind(StepType<P> type, String module) {
+        var written = Map.copyOf(arguments.values());
+        if (module.equals("uri")) {
+            encodeBody();
+        } else if (module.equals("wait_for")) {
+            // The adapter may turn the path into a command.
+            replacePath("path", new HostPaths(scope)::resolve);
+        }
         Objects.requireNonNull(type.ansibleModules().get(module)).accept(arguments);
-        return bindParameters(type, module);
+        return bindParameters(type, module, written);
     }
 
-    /** Creates a step from arguments that already have the names of its parameters. */
-    <P extends Record> Outcome bindParameters(StepType<P> type, String module) {
+    /** Creates a step from arguments that already have the names of its parameters. {@code written} has the original ones. */
+    <P extends Record> Outcome bindParameters(StepType<P> type, String module, Map<String, Object> written) {
         adaptPaths();
         new ComputedPaths(scope, arguments).add(module);
         var values = new HashMap<String, Object>();
@@ -51,7 +62,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         var unknown = new LinkedHashSet<>(arguments.values().keySet());
         fields.forEach(field -> unknown.remove(field.name()));
         if (!unknown.isEmpty()) {
-            throw TaskScope.refuseArguments(unknown);
+            throw TaskScope.refuseArguments(module, unknown);
         }
         var destination = Optional.ofNullable(arguments
                         .values()
@@ -74,11 +85,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
             }
         }
 
-        var problems = new ArrayList<Problem>();
-        var parameters = type.parameters()
-                .cast(new StepParameterBinder(scope.expansion.files.environment, problems::add)
-                        .convertParameters(type, values, scope.task.own().position())
-                        .orElseThrow(() -> JinjaException.of(JinjaException.Kind.INVALID, problems.getFirst())));
+        var parameters = convert(scope, type, values);
         var otherUser = new TaskUser(scope).findOtherUser();
         if (module.equals("uri")) {
             if (otherUser.isPresent()
@@ -99,8 +106,40 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                     "set `become: true` without `become_user` on the task, and set the `owner` and `group` of a file");
         }
 
+        var paths = describeResultPaths(module, values);
         return new Outcome.Change(
-                type, parameters, arguments.flags(), destination, describeResultPaths(module, values));
+                type,
+                parameters,
+                arguments.flags(),
+                destination,
+                paths,
+                ModuleResult.find(scope, written, values, paths));
+    }
+
+    /** Creates a step that the interpreter adds to a task. */
+    static Outcome.Change createStep(TaskScope scope, String name, Map<String, Object> values) {
+        var type = scope.expansion.catalog.find(name).orElseThrow();
+        return new Outcome.Change(
+                type, convert(scope, type, values), Set.of(), Optional.empty(), Map.of(), Optional.empty());
+    }
+
+    private static <P extends Record> P convert(TaskScope scope, StepType<P> type, Map<String, Object> values) {
+        var problems = new ArrayList<Problem>();
+        return type.parameters()
+                .cast(new StepParameterBinder(scope.expansion.files.environment, problems::add)
+                        .convertParameters(type, values, scope.task.own().position())
+                        .orElseThrow(() -> JinjaException.of(JinjaException.Kind.INVALID, problems.getFirst())));
+    }
+
+    /** Applies the {@code body_format} of a request. Any format but JSON is left to be refused. */
+    private void encodeBody() {
+        var body = arguments.values().get("body");
+        if ("json".equals(arguments.values().get("body_format")) && (body instanceof Map || body instanceof List)) {
+            var expression =
+                    JinjaTemplate.parseExpression(scope.task.getCall().key().withText("body | to_json"));
+            arguments.put("body", expression.evaluate(scope.with(Map.of("body", body))::lookUp));
+        }
+        arguments.ignoreIf("body_format", "json", "raw");
     }
 
     /** Returns the field in which Ansible's module reports the path that it has written. */
@@ -132,7 +171,7 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
         return Map.of("dest", () -> scope.expansion.reads.getWrittenPath(host, path, name));
     }
 
-    /** Does what Ansible's file modules do with facts of the host: expands a tilde, and ignores labels without SELinux. */
+    /** Does what Ansible's file modules do with facts of the host: resolves paths, and ignores labels without SELinux. */
     private void adaptPaths() {
         var host = new TaskUser(scope).findHost();
         var labels = List.of("seuser", "serole", "setype", "selevel");
@@ -141,14 +180,42 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
                         .equals(scope.expansion.reads.getStableFacts(host).get("selinux"))) {
             arguments.values().keySet().removeAll(labels);
         }
-        for (var name : List.of("path", "dest")) {
-            if (arguments.values().get(name) instanceof String path
-                    && path.startsWith("~/")
-                    && !scope.task.getModule().equals("fetch")
-                    && new TaskUser(scope).findOtherUser().isEmpty()
-                    && scope.expansion.reads.getStableFacts(host).get("env") instanceof Map<?, ?> environment) {
-                arguments.put(name, environment.get("HOME") + path.substring(1));
+        var module = scope.task.getModule();
+        var paths = new HostPaths(scope);
+        if (module.equals("fetch")) {
+            replacePath("src", paths::resolve);
+            replacePath(
+                    "dest",
+                    path -> path.startsWith("/") || path.startsWith("~") ? path : scope.play.directory + "/" + path);
+            return;
+        }
+        for (var name : List.of("path", "dest", "creates")) {
+            // The mount point of swap space is a word such as "none".
+            replacePath(name, module.equals("mount") ? paths::expand : paths::resolve);
+        }
+        if (ModuleArguments.parseBoolean(arguments.values().getOrDefault("remote_src", false))
+                .orElse(false)) {
+            replacePath("src", paths::resolve);
+        }
+        if (module.equals("file")) {
+            replacePath("src", paths::expand);
+            if ("absent".equals(arguments.values().get("state")) && !hasComputedLastName()) {
+                replacePath("path", path -> path.replaceFirst("(?<=[^/])/$", ""));
             }
+        }
+    }
+
+    /** In {@code /data/{{ name }}}, a trailing slash may mean that the variable is empty, so the step must see the slash. */
+    private boolean hasComputedLastName() {
+        var written = scope.readArguments();
+        return Stream.of("path", "dest", "name")
+                .anyMatch(name -> written.get(name) instanceof YamlValue.Scalar path
+                        && path.text().matches("(?s).+\\{\\{.*}}"));
+    }
+
+    private void replacePath(String name, Function<String, String> change) {
+        if (arguments.values().get(name) instanceof String path) {
+            arguments.put(name, change.apply(path));
         }
     }
 

@@ -7,6 +7,7 @@ import dev.runbook.engine.formats.yaml.YamlValue.Scalar;
 import dev.runbook.engine.jinja.JinjaException;
 import dev.runbook.engine.jinja.JinjaTemplate;
 import dev.runbook.engine.jinja.JinjaType;
+import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
 import dev.runbook.engine.jinja.TemplateChecker;
 import dev.runbook.engine.jinja.Values;
@@ -138,9 +139,11 @@ final class SupportCheck {
         if (use.path().size() < 2 || isOwnResult || !scope.isRegisteredResult(name)) {
             return;
         }
+        var field = use.path().get(1);
+        Object value = JinjaValue.None.NONE;
         try {
             if (scope.lookUp(name) instanceof Map<?, ?> result) {
-                var _ = LazyMap.lookUp(result, use.path().get(1));
+                value = LazyMap.lookUp(result, field);
             }
         } catch (MissingValueException _) {
             // Only the run knows the value.
@@ -148,6 +151,13 @@ final class SupportCheck {
             if (Refusals.isUnsupported(e)) {
                 throw e.at(use.position());
             }
+        }
+        // The run may never evaluate this part, so only a likely mistake is reported.
+        if (value instanceof JinjaValue.Undefined(var failure)
+                && failure.problem().isPresent()
+                && !use.isOptional()
+                && TaskResults.isMisspelledField(field)) {
+            throw failure.at(use.position());
         }
     }
 

@@ -224,7 +224,7 @@ record TaskEvaluator(TaskScope scope) {
                         .orElseThrow(() -> refuseModule(module));
         };
         if (!(outcome instanceof Outcome.Include)) {
-            TaskScope.requireNoneLeft(arguments);
+            TaskScope.requireNoneLeft(module, arguments);
         }
         return outcome;
     }

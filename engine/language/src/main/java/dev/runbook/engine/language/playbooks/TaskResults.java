@@ -1,13 +1,19 @@
 package dev.runbook.engine.language.playbooks;
 
 import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.engine.formats.text.SpellingSuggester;
+import dev.runbook.engine.jinja.JinjaException;
+import dev.runbook.engine.jinja.JinjaValue;
 import dev.runbook.engine.jinja.LazyMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Builds the values that {@code register} stores, with the fields of Ansible's TaskExecutor. */
 final class TaskResults {
@@ -17,7 +23,48 @@ final class TaskResults {
     /** The fields that Ansible's result of a command has in addition. */
     static final List<String> UNAVAILABLE_COMMAND_FIELDS = List.of("start", "end", "delta");
 
+    private static final List<String> OUTPUT_FIELDS = List.of("rc", "stdout", "stdout_lines", "stderr", "stderr_lines");
+
+    private static final Map<String, List<String>> READ_FIELDS = Map.of(
+            "stat",
+            List.of("stat"),
+            "slurp",
+            List.of("content", "encoding", "source"),
+            "find",
+            List.of("files", "matched"),
+            "uri",
+            List.of("status", "content"));
+
+    /** The fields that the keywords and the outcome of a task can give to any result. */
+    private static final Pattern COMMON_FIELD =
+            Pattern.compile("(changed|failed)(_when_result)?|skipped|skip_reason|msg|attempts");
+
     private TaskResults() {}
+
+    /** Returns the value of a field that the result cannot have, however the task ends. */
+    private static Optional<JinjaValue.Undefined> findUndefinedField(Outcome outcome, String field, String subject) {
+        String hint;
+        if (outcome instanceof Outcome.Command command
+                && command.purpose() == Outcome.Purpose.PROGRAM
+                && !OUTPUT_FIELDS.contains(field)
+                && !field.equals("cmd")
+                && !COMMON_FIELD.matcher(field).matches()) {
+            hint = SpellingSuggester.buildHint(field, OUTPUT_FIELDS);
+        } else if (outcome instanceof Outcome.Change change
+                && change.type().name().equals("package")
+                && OUTPUT_FIELDS.contains(field)) {
+            hint = "the output of the package manager is not available. Use the fields `changed` and `failed`";
+        } else {
+            return Optional.empty();
+        }
+        var problem = Problem.onCommandLine("unknown-variable", subject + " has no field \"" + field + "\"", hint);
+        return Optional.of(new JinjaValue.Undefined(JinjaException.of(JinjaException.Kind.UNDEFINED, problem)));
+    }
+
+    static boolean isMisspelledField(String field) {
+        return !OUTPUT_FIELDS.contains(field)
+                && SpellingSuggester.findMostSimilarName(field, OUTPUT_FIELDS).isPresent();
+    }
 
     /** Returns false for the result of {@link #createUnknown}. */
     static boolean isKnown(Map<Object, Object> result) {
@@ -99,19 +146,27 @@ final class TaskResults {
     }
 
     /** Returns a result for a forecast. Its fields are unknown, but those that no run would supply are refused now. */
-    static Map<Object, Object> createUnknown(Outcome outcome, String subject) {
+    static Map<Object, Object> createUnknown(String module, Outcome outcome, String subject) {
         var shape = new HashMap<Object, Object>();
         if (outcome instanceof Outcome.Command command && command.purpose() == Outcome.Purpose.PROGRAM) {
             shape.put(LazyMap.UNAVAILABLE_KEYS, UNAVAILABLE_COMMAND_FIELDS);
+        } else if (outcome instanceof Outcome.Command && READ_FIELDS.containsKey(module)) {
+            shape.putAll(createPartial(Map.of()));
+            READ_FIELDS.getOrDefault(module, List.of()).forEach(name -> shape.put(name, ""));
         } else if (outcome instanceof Outcome.Change change
                 && change.type().outputs().isEmpty()
                 && !change.type().name().matches("command|uri")) {
             shape.putAll(createPartial(Map.of()));
             change.resultPaths().keySet().forEach(name -> shape.put(name, ""));
+            change.result().ifPresent(source -> {
+                shape.putAll(source.constants());
+                source.observed().forEach(name -> shape.put(name, ""));
+            });
         }
         Function<Object, Object> fields = key -> {
             var _ = LazyMap.lookUp(shape, key);
-            throw MissingValueException.unknown(subject);
+            return findUndefinedField(outcome, key.toString(), subject)
+                    .orElseThrow(() -> MissingValueException.unknown(subject));
         };
         return new LazyMap(List.of("changed", "failed", "skipped"), fields, fields);
     }

@@ -571,7 +571,8 @@ final class TaskScope implements PrivateValues {
             map.forEach((name, argument) -> arguments.put(name.toString(), argument));
         });
         arguments.putAll(FreeForm.parse(
-                task.getCall().value(), Set.of("command", "shell", "raw").contains(module)));
+                task.getCall().value(),
+                Set.of("command", "shell", "raw", "script").contains(module)));
         return arguments;
     }
 
@@ -614,17 +615,21 @@ final class TaskScope implements PrivateValues {
         return value;
     }
 
-    static void requireNoneLeft(ModuleArguments arguments) {
+    static void requireNoneLeft(String module, ModuleArguments arguments) {
         if (!arguments.values().isEmpty()) {
-            throw refuseArguments(arguments.values().keySet());
+            throw refuseArguments(module, arguments.values().keySet());
         }
     }
 
-    static JinjaException refuseArguments(Collection<String> names) {
+    static JinjaException refuseArguments(String module, Collection<String> names) {
+        var reason = names.stream()
+                .flatMap(name -> ModuleLimits.findReason(module, "arguments", name).stream())
+                .findFirst();
         return Refusals.unsupported(
                 names.contains(FreeForm.TEXT)
                         ? "text that is not NAME=VALUE"
                         : "the argument " + String.join(" and ", names),
-                "remove the argument, or do this work with a command. docs/reference/playbooks.md lists the supported arguments");
+                reason.orElse("remove the argument, or do this work with a command")
+                        + ". docs/reference/modules.md lists the supported arguments");
     }
 }

@@ -28,7 +28,7 @@ record TypedTask(TaskScope scope, RunbookPlay.Single definition) {
         }
         var parameters = call.bindTask(scope.toExpressionScope(), scope, this::captureVariables, scope::fail)
                 .orElseThrow();
-        return new Outcome.Change(call.type(), parameters, Set.of(), Optional.empty(), Map.of());
+        return new Outcome.Change(call.type(), parameters, Set.of(), Optional.empty(), Map.of(), Optional.empty());
     }
 
     private void checkKeywords() {

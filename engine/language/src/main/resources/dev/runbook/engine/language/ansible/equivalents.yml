@@ -18,7 +18,6 @@ TASK:
   async, poll: "set `timeout`. A command continues on the host if the connection is lost"
 MODULE:
   yum_repository: "write the source with `copy`, and download its key with `get-url`"
-  script: "upload the script with `copy`, and run it with `command`"
   sysvinit: "use `service`"
   zypper, pip: "run the package manager with `command`, and set `undo` or `irreversible`"
   k8s, k8s_drain, k8s_scale, helm: "run the command-line client with `command`, and set `undo`"
@@ -32,8 +31,6 @@ PARAMETER:
   file.dest, file.name, lineinfile.dest, lineinfile.name, lineinfile.destfile, blockinfile.dest: "use `path`"
   command.cmd: "write the command as a list under `argv`"
   user.remove: "remove the home directory with a `file` step"
-  service.masked: "link the unit to /dev/null with `file`, and set `daemon_reload` in a later step"
-  uri.validate_certs: "remove this field. Certificates are always verified. For a private CA, set `ca_path`"
   reboot.reboot_timeout: "set `timeout` on the step, next to `reboot`"
   wait-for.port, wait-for.host: "use `url`, or a `command` that connects to the port"
   wait-for.timeout: "set `timeout` on the step, next to `wait-for`"

@@ -3,7 +3,6 @@
 set -eu
 IFS=
 matches() {
-    case $1 in \~ | \~/*) set -- "$HOME${1#?}" ;; esac
     for path in $1; do
         if [ -e "$path" ] || [ -L "$path" ]; then return 0; fi
     done

@@ -1,8 +1,7 @@
 # shellcheck shell=sh
-# Prints the paths that find selects with the given arguments, as the JSON list of Ansible's find module.
+# Prints the time of the host, and then a line for each path that find selects with the given arguments. FileSearch parses them.
 set -eu
-quote() { sed -z 's/[\\"]/\\&/g; s/\n/\\n/g; s/\t/\\t/g; s/\r/\\r/g'; }
-printf '['
+date +%s.%N
 # Like Ansible, skip the directories that do not exist.
-{ find -H "$@" -print0 2>/dev/null || :; } | quote | sed -z 's/.*/{"path": "&", "_unavailable": ["*"]}/; $!s/$/, /' | tr -d '\000'
-echo ']'
+{ find "$@" -printf '%y:%m:%u:%g:%U:%G:%s:%i:%D:%n:%A@:%T@:%C@:"%p\0' 2>/dev/null || :; } |
+    sed -z 's/\\/\\\\/g; s/"/\\"/2g; s/\n/\\n/g; s/\t/\\t/g; s/\r/\\r/g; s/$/"/' | tr '\000' '\n'

@@ -4,7 +4,6 @@ set -eu
 quote() { sed -z 's/[\\"]/\\&/g; s/\n/\\n/g; s/\t/\\t/g; s/\r/\\r/g'; }
 flag() { if "$@"; then echo true; else echo false; fi; }
 path=$1
-case $path in \~ | \~/*) path=$HOME${path#?} ;; esac
 if ! raw=$(LC_ALL=C stat ${2:+"$2"} -c %f -- "$path" 2>&1); then
     case $raw in *'No such file'* | *'Not a directory'*) echo '{"exists": false}' && exit ;; esac
     echo "$raw" >&2

@@ -117,14 +117,14 @@ class PlaybookExpansionTest {
     void refusesMissingFieldOfLoopResult() throws Exception {
         expand(PLAY + """
                     - {copy: {content: x, dest: 'DIR/{{ item }}'}, loop: [x], register: copies}
-                    - {debug: {msg: '{{ item.checksum | default(0) }}'}, loop: '{{ copies.results }}'}
+                    - {debug: {msg: '{{ item.src | default(0) }}'}, loop: '{{ copies.results }}'}
                 """);
 
         assertThat(problems)
                 .filteredOn(Problem::isError)
                 .singleElement()
                 .asString()
-                .contains("checksum");
+                .contains("\"src\"");
     }
 
     @ParameterizedTest
@@ -165,8 +165,11 @@ class PlaybookExpansionTest {
             wordwrap     ; {command: echo, register: r, until: r.stdout | wordwrap(1)}
             delta        ; {debug: {var: ran.delta}}
             delta        ; {debug: {msg: '{{ ran.stdout }} in {{ ran.delta }}'}}
+            stdotu       ; {command: 'echo {{ ran.stdotu }}'}
+            stdotu       ; {command: 'echo {{ ran.rc }} {{ ran.stdotu }}'}
+            exists       ; {block: [{stat: {path: /}, register: r}, {command: echo, when: r.exists}]}
             start        ; {command: echo, when: ran.rc == 0 and ran.start is defined}
-            backup_file  ; {block: [{copy: {content: '{{ ran.stdout }}', dest: /x}, register: r}, command: 'ls {{ r.dest }} {{ r.backup_file }}']}
+            secontext    ; {block: [{copy: {content: '{{ ran.stdout }}', dest: /x}, register: r}, command: 'ls {{ r.dest }} {{ r.secontext }}']}
             runbook_undo ; {command: 'echo {{ hidden.stdout }}', vars: {runbook_undo: echo}}
             """)
     void refusesUnsupportedTaskThatDependsOnResult(String cause, String task) throws Exception {

@@ -143,20 +143,29 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
     ActionResult downloadFile(
             TransferAction.FetchFile fetch, FileChecksum measure, Stopwatch watch, LongConsumer onProgress) {
         var target = fetch.target();
-        var part = target.resolveSibling(target.getFileName() + ".part");
+        boolean replaces = fetch.replaces().orElse(false);
+        // Several hosts may replace the same file at the same time.
+        var suffix = replaces ? "." + Sha256.hashText(node.name()).substring(0, 8) + ".part" : ".part";
+        var part = target.resolveSibling(target.getFileName() + suffix);
         try {
-            if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-                return Files.isRegularFile(target)
-                                && DownloadedFileWriter.computeSha256(target).equals(measure.sha256())
-                        ? new ActionResult.UnchangedResult(watch.elapsed())
-                        : createTargetExistsResult(target, watch);
+            if (Files.isRegularFile(target)
+                    && DownloadedFileWriter.computeSha256(target).equals(measure.sha256())) {
+                return new ActionResult.UnchangedResult(watch.elapsed());
+            }
+            if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)
+                    && !(replaces && Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS))) {
+                return createTargetExistsResult(target, watch);
             }
             DownloadedFileWriter.createParentDirectories(target);
             var failure = receiveFile(fetch, measure, part, onProgress);
             if (failure.isPresent()) {
                 return ActionResultParser.createFailedResult(failure.get(), watch);
             }
-            DurableFile.publish(part, target);
+            if (replaces) {
+                DurableFile.replace(part, target);
+            } else {
+                DurableFile.publish(part, target);
+            }
             return new ActionResult.SuccessResult(watch.elapsed());
         } catch (FileAlreadyExistsException e) {
             return createTargetExistsResult(target, watch);

@@ -1,0 +1,188 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.action.PythonPattern;
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.jinja.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Ansible's find module. The host lists the candidates, and the controller applies what find(1) defines differently. */
+final class FileSearch {
+    private static final Map<String, Long> AGE_UNITS =
+            Map.of("", 1L, "s", 1L, "m", 60L, "h", 3600L, "d", 86_400L, "w", 604_800L);
+    private static final Map<String, Long> SIZE_UNITS =
+            Map.of("", 1L, "b", 1L, "k", 1L << 10, "m", 1L << 20, "g", 1L << 30, "t", 1L << 40);
+    private static final Map<String, String> TYPES =
+            Map.of("isreg", "f", "isdir", "d", "islnk", "l", "isfifo", "p", "issock", "s", "isblk", "b", "ischr", "c");
+
+    /** The fields for the bits of the mode, lowest first. The sticky bit has none. */
+    private static final List<String> MODE_BITS =
+            List.of("xoth", "woth", "roth", "xgrp", "wgrp", "rgrp", "xusr", "wusr", "rusr", "", "isgid", "isuid");
+
+    /** The columns that find.sh prints. */
+    private static final List<String> COLUMNS = List.of(
+            "type", "mode", "pw_name", "gr_name", "uid", "gid", "size", "inode", "dev", "nlink", "atime", "mtime",
+            "ctime", "path");
+
+    private final List<String> paths;
+    private final List<String> patterns;
+    private final List<String> excludes;
+    private final boolean usesRegex;
+    private final boolean includesHidden;
+    private final String type;
+    private final String depth;
+    private final String ageStamp;
+    private final Optional<Long> age;
+    private final Optional<Long> size;
+
+    FileSearch(ModuleArguments arguments, HostPaths hostPaths) {
+        arguments
+                .alias("paths", "name", "path")
+                .alias("patterns", "pattern")
+                .alias("excludes", "exclude")
+                .ignoreIf("follow", "false", "no")
+                .ignoreIf("get_checksum", "false", "no");
+        paths = takeList(arguments, "paths").stream().map(hostPaths::resolve).toList();
+        patterns = takeList(arguments, "patterns");
+        excludes = takeList(arguments, "excludes");
+        usesRegex = arguments.takeFlag("use_regex", false);
+        includesHidden = arguments.takeFlag("hidden", false);
+        type = arguments.takeText("file_type", "file");
+        var levels = arguments.takeText("depth", "0");
+        var limit = levels.equals("0") ? "999" : levels;
+        depth = arguments.takeFlag("recurse", false) ? limit : "1";
+        ageStamp = arguments.takeText("age_stamp", "mtime");
+        age = takeQuantity(arguments, "age", AGE_UNITS);
+        size = takeQuantity(arguments, "size", SIZE_UNITS);
+        if (!type.matches("file|directory|link|any")
+                || paths.isEmpty()
+                || !paths.stream().allMatch(path -> path.startsWith("/"))) {
+            throw new IllegalArgumentException("find needs `paths`, and file, directory, link or any as `file_type`");
+        }
+        if (!depth.matches("\\d{1,9}") || !ageStamp.matches("[amc]time")) {
+            throw new IllegalArgumentException(
+                    "`depth` must be a number, and `age_stamp` must be atime, mtime or ctime");
+        }
+        if (usesRegex) {
+            Stream.concat(patterns.stream(), excludes.stream()).forEach(FileSearch::compile);
+        }
+    }
+
+    private static List<String> takeList(ModuleArguments arguments, String name) {
+        return CommandModules.splitList(arguments.take(name).orElse(List.of()));
+    }
+
+    private static Optional<Long> takeQuantity(ModuleArguments arguments, String name, Map<String, Long> units) {
+        if (!arguments.values().containsKey(name)) {
+            return Optional.empty();
+        }
+        var parts = Pattern.compile("(-?\\d{1,18})([a-z]?)")
+                .matcher(arguments.takeText(name).toLowerCase(Locale.ROOT));
+        var unit = parts.matches() ? units.get(parts.group(2)) : null;
+        if (unit == null) {
+            throw new IllegalArgumentException("`" + name + "` must be an integer with an optional unit, such as 10m");
+        }
+        return Optional.of((long) (Double.parseDouble(parts.group(1)) * unit));
+    }
+
+    String describe() {
+        return "list the files in " + String.join(", ", paths);
+    }
+
+    List<String> listFindArguments() {
+        var words = new ArrayList<>(List.of("-H"));
+        words.addAll(paths);
+        words.addAll(List.of("-mindepth", "1", "-maxdepth", depth));
+        if (!type.equals("any")) {
+            words.addAll(List.of("-type", type.substring(0, 1)));
+        }
+        if (!includesHidden) {
+            words.addAll(List.of("!", "-name", ".*"));
+        }
+        if (!usesRegex) {
+            excludes.forEach(pattern -> words.addAll(List.of("!", "-name", toGlob(pattern))));
+            words.addAll(List.of("(", patterns.isEmpty() ? "-true" : "-false"));
+            patterns.forEach(pattern -> words.addAll(List.of("-o", "-name", toGlob(pattern))));
+            words.add(")");
+        }
+        return words;
+    }
+
+    /** In Python's patterns, a backslash and a caret after a bracket are ordinary characters. */
+    private static String toGlob(String pattern) {
+        return pattern.replace("\\", "\\\\").replace("[^", "[\\^");
+    }
+
+    /** Returns the fields of the result, given the output of find.sh. */
+    Map<String, Object> selectFiles(String output) {
+        var lines = output.lines().toList();
+        var files = new ArrayList<Object>();
+        for (int index = 1; index < lines.size(); index++) {
+            var file = parseFile(lines.get(index));
+            if (isSelected(file, Double.parseDouble(lines.getFirst()))) {
+                files.add(file);
+            }
+        }
+        return Map.of("files", files, "matched", (long) files.size());
+    }
+
+    private boolean isSelected(Map<String, Object> file, double now) {
+        var name = String.valueOf(file.get("path")).replaceFirst("(?s).*/", "");
+        if (usesRegex && (matchesAny(excludes, name) || !(patterns.isEmpty() || matchesAny(patterns, name)))) {
+            return false;
+        }
+        return file.get(ageStamp) instanceof Double time
+                && isWithin(now - time, age)
+                && file.get("size") instanceof Long bytes
+                && (Boolean.FALSE.equals(file.get("isreg")) || isWithin(bytes.doubleValue(), size));
+    }
+
+    /** A positive bound is a minimum, and a negative bound is a maximum. */
+    private static boolean isWithin(double value, Optional<Long> bound) {
+        return bound.isEmpty() || (bound.get() >= 0 ? value >= bound.get() : value <= -bound.get());
+    }
+
+    private static boolean matchesAny(List<String> expressions, String name) {
+        return expressions.stream()
+                .map(FileSearch::compile)
+                .anyMatch(expression -> expression
+                        .search(name)
+                        .filter(match -> match.start() == 0)
+                        .isPresent());
+    }
+
+    private static PythonPattern compile(String expression) {
+        return PythonPattern.forText(expression, "");
+    }
+
+    private static Map<String, Object> parseFile(String line) {
+        var values = line.split(":", COLUMNS.size());
+        var file = new TreeMap<String, Object>();
+        for (int index = 0; index < values.length; index++) {
+            var column = COLUMNS.get(index);
+            var value = values[index];
+            switch (column) {
+                case "type" -> TYPES.forEach((field, letter) -> file.put(field, letter.equals(value)));
+                case "mode" -> {
+                    int mode = Integer.parseInt(value, 8);
+                    file.put(column, "%04o".formatted(mode));
+                    for (int bit = 0; bit < MODE_BITS.size(); bit++) {
+                        file.put(MODE_BITS.get(bit), (mode & (1 << bit)) != 0);
+                    }
+                    file.remove("");
+                }
+                case "pw_name", "gr_name" -> file.put(column, value.matches("\\d+") ? "" : value);
+                case "path" -> file.put(column, Values.parseJson(value));
+                case "atime", "mtime", "ctime" -> file.put(column, Double.valueOf(value));
+                default -> file.put(column, Long.parseUnsignedLong(value));
+            }
+        }
+        return file;
+    }
+}

@@ -1,0 +1,243 @@
+package dev.runbook.engine.language.playbooks;
+
+import dev.runbook.api.model.CommandResult;
+import dev.runbook.api.step.ModuleArguments;
+import dev.runbook.engine.jinja.JinjaValue;
+import dev.runbook.engine.jinja.LazyMap;
+import dev.runbook.engine.jinja.Values;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The fields that Ansible's result of a module has beyond the outcome of the step. Some describe the host just before or
+ * after the step. Reading them ends a stage, so that is done only if the playbook names such a field.
+ *
+ * @param constants the fields that follow from the arguments
+ * @param observed the fields that are read from the host
+ * @param parameters the parameters of the step
+ * @param subject returns the path, the unit or the account
+ */
+record ModuleResult(
+        TaskScope scope,
+        Map<String, Object> constants,
+        Set<String> observed,
+        Map<String, Object> parameters,
+        Supplier<String> subject) {
+    private static final String PATH_FIELDS = "uid gid owner group mode size state";
+
+    /** The state of the subject before the step, and the path of its backup. */
+    record Before(Map<String, String> state, Optional<String> backup) {
+        static final Before UNKNOWN = new Before(Map.of(), Optional.empty());
+    }
+
+    static Optional<ModuleResult> find(
+            TaskScope scope,
+            Map<String, Object> written,
+            Map<String, Object> parameters,
+            Map<String, Supplier<String>> paths) {
+        var register = scope.task.find("register").map(name -> String.valueOf(name.toJavaValue()));
+        if (register.isEmpty()) {
+            return Optional.empty();
+        }
+        var module = scope.task.getModule();
+        var observed = new TreeSet<>(List.of(listObservableFields(module).split(" ", -1)));
+        observed.removeIf(
+                field -> field.isEmpty() || !scope.expansion.files.mentionsField(scope.task, register.get(), field));
+        var subject = paths.getOrDefault(
+                "dest", () -> String.valueOf(parameters.getOrDefault("path", parameters.get("name"))));
+        var all = new HashMap<>(written);
+        all.putAll(parameters);
+        return Optional.of(new ModuleResult(scope, listConstants(module, all), observed, all, subject));
+    }
+
+    private static String listObservableFields(String module) {
+        return switch (module) {
+            case "copy", "template" -> PATH_FIELDS + " checksum md5sum backup_file";
+            case "get_url" -> PATH_FIELDS + " checksum_src md5sum backup_file";
+            case "file", "unarchive" -> PATH_FIELDS;
+            case "fetch" -> "checksum md5sum";
+            case "lineinfile" -> "msg backup found";
+            case "blockinfile" -> "msg backup_file";
+            case "replace" -> "backup_file";
+            case "service", "systemd", "systemd_service" -> "status";
+            case "user" -> "uid group comment home shell";
+            case "group" -> "gid";
+            default -> "";
+        };
+    }
+
+    private static Map<String, Object> listConstants(String module, Map<String, Object> parameters) {
+        var fields = new HashMap<String, Object>();
+        List<String> repeated = switch (module) {
+            case "user", "group", "service", "systemd", "systemd_service" -> List.of("name", "state", "enabled");
+            case "apt_repository" -> List.of("repo", "state");
+            case "get_url" -> List.of("url");
+            case "file" -> List.of("src");
+            default -> List.of();
+        };
+        for (var name : repeated) {
+            var value = parameters.get(name);
+            if (value != null) {
+                fields.put(name, value);
+            }
+        }
+        fields.computeIfPresent("state", (_, state) -> state.toString().replaceFirst("restarted|reloaded", "started"));
+        if (module.matches("user|group|apt_repository")) {
+            fields.putIfAbsent("state", "present");
+        }
+        if (module.equals("reboot")) {
+            fields.put("rebooted", true);
+        }
+        return fields;
+    }
+
+    /** Returns whether the stage must end before the step too. */
+    boolean needsEarlierState() {
+        return !Collections.disjoint(observed, List.of("msg", "found", "status", "backup", "backup_file"));
+    }
+
+    Before readBefore() {
+        if (!scope.expansion.stages.isUpToDate()) {
+            return Before.UNKNOWN;
+        }
+        var state = readState();
+        boolean needsBackup = ModuleArguments.parseBoolean(parameters.getOrDefault("backup", false))
+                        .orElse(false)
+                && !Collections.disjoint(observed, List.of("backup", "backup_file"));
+        if (!needsBackup || !state.containsKey("checksum")) {
+            return new Before(state, Optional.empty());
+        }
+        // The kubelet would start a backup in its directory of manifests, unless the name begins with a dot.
+        var path = subject.get();
+        int name = path.lastIndexOf('/') + 1;
+        var number = scope.expansion.createResultName().replaceAll("\\D", "");
+        return new Before(
+                state,
+                Optional.of(path.substring(0, name) + "." + path.substring(name) + "." + scope.expansion.run.id() + "."
+                        + number + "~"));
+    }
+
+    Outcome.Change createBackupStep(Before before) {
+        return StepModules.createStep(
+                scope,
+                "copy",
+                Map.of(
+                        "src",
+                        subject.get(),
+                        "remote_src",
+                        true,
+                        "dest",
+                        before.backup().orElseThrow(),
+                        "mode",
+                        "preserve",
+                        "owner",
+                        before.state().getOrDefault("uid", ""),
+                        "group",
+                        before.state().getOrDefault("gid", "")));
+    }
+
+    /** Returns the step that removes the backup again, if the task has left the content as it was. */
+    Optional<Outcome.Change> findBackupRemoval(Before before, Map<Object, Object> fields) {
+        return before.backup()
+                .filter(path -> !fields.containsValue(path))
+                .map(path -> StepModules.createStep(scope, "file", Map.of("path", path, "state", "absent")));
+    }
+
+    /** Adds the fields of a step that has just succeeded. */
+    void addFields(Before before, Map<Object, Object> result) {
+        result.putAll(new TreeMap<>(constants));
+        if (observed.isEmpty()) {
+            return;
+        }
+        var after = observed.contains("status") ? before.state() : readState();
+        var values = new TreeMap<String, Object>();
+        var numbers = scope.task.getModule().equals("user") ? "uid|group" : "uid|gid|size";
+        after.forEach((name, text) -> values.put(name, name.matches(numbers) ? Values.parseJson(text) : text));
+        boolean hasNewContent = !Objects.equals(before.state().get("checksum"), after.get("checksum"));
+        var backup = before.backup().filter(_ -> hasNewContent);
+        backup.ifPresent(path -> values.put("backup_file", path));
+        values.put("backup", backup.orElse(""));
+        values.put("status", before.state());
+        values.put("checksum_src", values.getOrDefault("checksum", JinjaValue.None.NONE));
+        values.put("found", countLines(before.state()) - countLines(after));
+        values.put("msg", describeEdit(before.state(), after, hasNewContent));
+        // Nothing is concluded if the host has not answered.
+        values.keySet().retainAll(after.isEmpty() ? Set.of() : observed);
+        result.putAll(values);
+        // An observed field without a value is undefined in Ansible too.
+        var unavailable = new ArrayList<>(List.of("*"));
+        observed.forEach(name -> unavailable.add("!" + name));
+        result.put(LazyMap.UNAVAILABLE_KEYS, unavailable);
+    }
+
+    /** Returns the {@code msg} of lineinfile and blockinfile. */
+    private String describeEdit(Map<String, String> before, Map<String, String> after, boolean hasNewContent) {
+        boolean isBlock = scope.task.getModule().equals("blockinfile");
+        boolean removes = "absent".equals(parameters.get("state"));
+        boolean existed = before.containsKey("checksum");
+        if (!existed && removes) {
+            return isBlock ? "File " + subject.get() + " not present" : "file not present";
+        }
+        var parts = new ArrayList<String>();
+        if (hasNewContent && isBlock) {
+            var edit = removes || parameters.getOrDefault("block", "").equals("") ? "Block removed" : "Block inserted";
+            parts.add(existed ? edit : "File created");
+        } else if (hasNewContent && removes) {
+            parts.add((countLines(before) - countLines(after)) + " line(s) removed");
+        } else if (hasNewContent) {
+            long added =
+                    Math.max(1, String.valueOf(parameters.get("line")).lines().count());
+            parts.add(countLines(after) - countLines(before) >= added ? "line added" : "line replaced");
+        }
+        var initial = existed ? before : Map.of("mode", "0644", "owner", "root", "group", "root");
+        if (Stream.of("mode", "owner", "group")
+                .anyMatch(
+                        name -> parameters.containsKey(name) && !Objects.equals(initial.get(name), after.get(name)))) {
+            parts.add("ownership, perms or SE linux context changed");
+        }
+        return String.join(" and ", parts);
+    }
+
+    private static long countLines(Map<String, String> state) {
+        return Long.parseLong(state.getOrDefault("lines", "0"));
+    }
+
+    private Map<String, String> readState() {
+        var module = scope.task.getModule();
+        return switch (module) {
+            case "service", "systemd", "systemd_service" -> read("unit", subject.get());
+            case "user", "group" -> read("account", module, subject.get());
+            case "file", "unarchive" -> read("written", subject.get(), "", "false");
+            case "fetch" -> read("written", String.valueOf(parameters.get("src")), "-L", "true");
+            default -> read("written", subject.get(), "-L", "true");
+        };
+    }
+
+    /** Runs a script, whose name is the first word. */
+    private Map<String, String> read(String... words) {
+        var output = scope.expansion.reads.read(
+                new TaskUser(scope).findHost(), HostReads.createScript(CommandModules.readScript(words[0]), words));
+        return parseProperties(output.map(CommandResult::stdout).orElse(""));
+    }
+
+    static Map<String, String> parseProperties(String text) {
+        var properties = new TreeMap<String, String>();
+        for (var line : text.lines().toList()) {
+            var parts = line.split("=", 2);
+            if (parts.length == 2) {
+                properties.put(parts[0], parts[1]);
+            }
+        }
+        return properties;
+    }
+}

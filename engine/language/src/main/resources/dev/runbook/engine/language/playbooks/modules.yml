@@ -1,0 +1,309 @@
+# What ansible-doc lists for the supported modules, and what becomes of it. ModuleReferenceTest checks this file and generates
+# docs/reference/modules.md. A key may hold several names. An argument that is not listed is implemented.
+#
+# arguments: refused, at least with some values. The reason becomes the hint of the error.
+# limits:    accepted, but without effect or with another effect.
+# fields:    the fields of the result that are supplied, and when.
+# results:   the fields of the result that are not supplied.
+common:
+  arguments:
+    seuser serole setype selevel: a rollback cannot restore a changed SELinux label. The argument is accepted on a host without SELinux
+    attributes attr: a rollback cannot replace an immutable file. Run chattr with `command`
+    decrypt: a file that Ansible Vault has encrypted is refused. Put the content into an encrypted variable
+    encoding: only UTF-8 is implemented
+  limits:
+    unsafe_writes: has no effect, because a file is never written in place
+    backup: the run always retains a replaced file. A hidden copy is made next to the file only if the playbook reads its path from the result
+copy template get_url unarchive file:
+  fields:
+    dest: always
+    uid gid owner group mode size state: on demand
+copy template:
+  arguments:
+    follow: writing through a symbolic link is not implemented. Name the target of the link
+  fields:
+    checksum md5sum backup_file: on demand
+copy template get_url unarchive:
+  results:
+    src: names a temporary file of Ansible
+copy:
+  arguments:
+    checksum: every transfer is verified with SHA-256. To check the source, use `stat` and `assert`
+    local_follow: copying the links of the source as links is not implemented. Use `unarchive`
+template:
+  arguments:
+    block_start_string block_end_string variable_start_string variable_end_string comment_start_string comment_end_string: other delimiters are not implemented. Use a `raw` block
+    trim_blocks lstrip_blocks: only the default is implemented as an argument. Use `{%-` and `-%}`
+    newline_sequence output_encoding: only UTF-8 with LF is implemented
+file:
+  arguments:
+    access_time modification_time access_time_format modification_time_format: only `preserve` for both times is implemented. Run touch with `command`
+    follow: changing the owner of a link itself is not implemented
+  limits:
+    state: "`hard` is not implemented"
+  fields:
+    path src: always
+lineinfile:
+  fields:
+    msg backup found: on demand
+blockinfile:
+  fields:
+    msg backup_file: on demand
+replace:
+  fields:
+    backup_file: on demand
+  results:
+    msg: is defined only after a failure, because the replacements are not counted
+fetch:
+  arguments:
+    fail_on_missing: a missing file always fails the task. Use `ignore_errors`
+  limits:
+    validate_checksum: every transfer is verified
+    dest: the copy is readable only by its owner, and a rollback does not restore an earlier copy
+  fields:
+    dest: always
+    checksum md5sum: on demand
+get_url uri:
+  arguments:
+    url_username url_password username user password force_basic_auth use_netrc use_gssapi: negotiating authentication is not implemented. Set Authorization in `headers`
+    http_agent: not implemented. Set User-Agent in `headers`
+    ciphers decompress unredirected_headers: not implemented. The defaults of the host's curl apply
+  limits:
+    timeout: has no effect. The task keyword `timeout` limits the whole request
+  results:
+    msg: is defined only after a failure, because the status line and the headers are not recorded
+get_url:
+  arguments:
+    client_cert client_key: not implemented. Run curl with `command`
+    use_proxy: not implemented. Set no_proxy in `environment`
+  limits:
+    tmp_dest: has no effect, because the download goes to the run's directory
+  fields:
+    url: always
+    checksum_src md5sum backup_file: on demand
+  results:
+    checksum_dest status_code secontext: the download does not record it
+uri:
+  arguments:
+    dest mode owner group seuser serole setype selevel attributes attr unsafe_writes force: a request has no undo, so it writes no file. Use `get_url`
+    src remote_src: not implemented. Put the content into `body`
+    creates removes: not implemented. Use `stat` and `when`
+    body_format: only `json` and `raw` are implemented. Encode the body with a filter, and set Content-Type in `headers`
+    unix_socket: not implemented. Run curl with `command`
+  limits:
+    return_content: the content is always returned
+    body: the default Content-Type is application/json
+  fields:
+    status content json: always
+  results:
+    cookies cookies_string redirected url: the headers of a response are not recorded
+    path: a request writes no file
+get_url uri reboot wait_for wait_for_connection:
+  results:
+    elapsed: results do not record times
+unarchive:
+  arguments:
+    keep_newer: not implemented. Use `exclude` or `creates`
+  limits:
+    list_files io_buffer_size: has no effect
+  results:
+    files handler: the extraction does not report it. Use `find`
+apt:
+  arguments:
+    dpkg_options: only the default, which keeps changed configuration files, is implemented
+  limits:
+    upgrade autoremove: "a task without `name` cannot be rolled back, because repositories drop superseded versions. aptitude is never used"
+    purge: the task cannot be rolled back
+    autoclean clean: has no effect, because a rollback may need the cached packages
+    update_cache cache_valid_time: the lists are updated when a task next looks up a package
+    update_cache_retries update_cache_retry_max_delay: has no effect. Use `retries`
+    lock_timeout: has no effect. apt waits for half of the task's timeout
+    auto_install_module_deps force_apt_get: has no effect, because only apt-get is used
+    policy_rc_d: any value keeps new services from starting. An upgrade never restarts a service
+    state: "`build-dep` and `fixed` are not implemented"
+    deb: a URL is not implemented. Use `get_url` first
+  results:
+    cache_updated cache_update_time: the lists are updated when a task next looks up a package
+    stdout stderr: is undefined, because the output of apt is not recorded
+dnf yum:
+  arguments:
+    enablerepo disablerepo conf_file installroot releasever exclude disable_excludes enable_plugin disable_plugin disable_gpg_check sslverify validate_certs cacheonly: overriding the configuration of dnf is not implemented
+    allowerasing best nobest skip_broken security bugfix update_only: options for the resolver of dnf are not implemented
+    download_only download_dir list install_repoquery: not implemented. Use `command` or `package_facts`
+  limits:
+    autoremove: is implemented only for apt, so the host refuses it
+    name: groups, URLs and `*` are not implemented
+    lock_timeout use_backend: has no effect
+apt_repository:
+  limits:
+    repo codename validate_certs: a PPA is not implemented
+    update_cache update_cache_retries update_cache_retry_max_delay: the lists are updated when a task next looks up a package
+    install_python_apt: has no effect, because hosts need no Python
+  fields:
+    repo state: always
+  results:
+    sources_added sources_removed: not implemented
+deb822_repository:
+  limits:
+    signed_by: the host needs curl for a URL
+  results:
+    repo dest key_filename: not implemented
+service systemd systemd_service:
+  fields:
+    name state enabled: always
+    status: on demand
+service:
+  arguments:
+    use: only systemd is implemented
+  limits:
+    sleep pattern runlevel arguments: has no effect, as in Ansible under systemd
+systemd systemd_service:
+  arguments:
+    force: overwriting existing links is not implemented. Remove the link with `file`
+    no_block: a run must know whether the unit has started, so it always waits
+    scope: only system units are implemented
+  limits:
+    daemon_reexec: counts as a change
+user group:
+  arguments:
+    local non_unique force uid_min uid_max gid_min gid_max: not implemented. Run the tool with `command`
+  fields:
+    name state: always
+user:
+  arguments:
+    hidden login_class profile authorization role: applies only to systems other than Linux
+    remove move_home: removing or moving a home directory is not implemented. Use `file`
+    generate_ssh_key ssh_key_bits ssh_key_type ssh_key_file ssh_key_comment ssh_key_passphrase: not implemented. Run ssh-keygen with `command` and `creates`
+    expires password_lock password_expire_max password_expire_min password_expire_warn password_expire_account_disable: not implemented. Run chage or usermod with `command`
+    seuser skeleton umask: not implemented. Run useradd with `command`
+    update_password: only `always` is implemented
+  fields:
+    uid group comment home shell: on demand
+  results:
+    append create_home force groups move_home password remove system: only repeats an argument
+    ssh_fingerprint ssh_key_file ssh_public_key: no key is generated
+    stdout stderr: is undefined, because the output of useradd is not recorded
+group:
+  fields:
+    gid: on demand
+  results:
+    system: only repeats an argument
+reboot:
+  limits:
+    msg search_paths: has no effect, because systemd is asked to reboot
+    boot_time_command: has no effect, because the boot ID identifies a reboot
+    connect_timeout: has no effect. The settings of the connection apply
+    pre_reboot_delay: is not rounded down to minutes
+    post_reboot_delay: begins when the host is back
+  fields:
+    rebooted: always
+command shell raw script:
+  fields:
+    rc stdout stdout_lines stderr stderr_lines: always
+command shell:
+  fields:
+    cmd msg: always
+  results:
+    start end delta: results do not record times
+command:
+  arguments:
+    strip_empty_ends: the output is always recorded without its trailing line breaks
+script:
+  limits:
+    cmd: the script must be text. It has no terminal, and its output has no trailing line breaks
+wait_for:
+  arguments:
+    active_connection_states exclude_hosts state: "`drained` is not implemented"
+    search_regex: is implemented only for a path that must be present
+  limits:
+    sleep connect_timeout: has no effect, because polling has its own intervals
+    msg: has no effect. The error names the condition
+  results:
+    match_groups match_groupdict: the match is not recorded. Use `slurp`
+wait_for_connection:
+  limits:
+    connect_timeout sleep timeout: has no effect. The settings of the connection apply
+find:
+  arguments:
+    contains read_whole_file encoding: searching the content is not implemented. Run grep with `command`
+    get_checksum checksum_algorithm checksum checksum_algo: not implemented. Use `stat` on the files
+    mode exact_mode limit: not implemented. Filter the list of files
+    follow: following links is not implemented
+  fields:
+    files matched: always
+  results:
+    examined skipped_paths: the host reports only the paths that match
+stat:
+  arguments:
+    get_selinux_context: not implemented
+  limits:
+    get_mime get_attributes: has no effect
+  fields:
+    stat: always
+  results:
+    stat.mimetype stat.charset stat.attributes stat.version: needs file(1) or lsattr(1), which a host may lack
+slurp:
+  fields:
+    content encoding source: always
+getent:
+  arguments:
+    service: not implemented. Run getent with `command`
+getent package_facts service_facts:
+  fields:
+    ansible_facts: always
+package_facts:
+  limits:
+    manager strategy: has no effect. dpkg is queried if it has a database, and otherwise rpm
+setup:
+  arguments:
+    fact_path: another directory of local facts is not implemented
+  limits:
+    gather_subset gather_timeout filter: has no effect, because one query gathers all facts
+ping:
+  fields:
+    ping: always
+include_vars:
+  arguments:
+    depth files_matching ignore_files extensions ignore_unknown_extensions: selecting files is not implemented. Loop over `fileglob`
+    hash_behaviour: not implemented. Use the filter `combine`
+  results:
+    ansible_facts ansible_included_var_files: not implemented. Use `name`
+assert:
+  limits:
+    success_msg quiet: has no effect, because an assertion that holds prints nothing
+set_fact:
+  limits:
+    cacheable: has no effect, because facts are not kept between runs
+pause:
+  limits:
+    prompt echo: a prompt asks only for a confirmation
+  fields:
+    delta user_input: after a timed pause
+  results:
+    start stop stdout echo: a resumed run does not repeat the wait, and nothing is typed
+apt_key:
+  limits:
+    keyring: on a host without apt-key, the default is /etc/apt/trusted.gpg.d/runbook.gpg
+  results:
+    after before fp id key_id short_id: the step does not report the keys. Run `gpg --show-keys` with `command`
+authorized_key:
+  limits:
+    key validate_certs: a URL is refused. Read it with `uri` first
+authorized_key ini_file:
+  limits:
+    follow: a symbolic link is always followed
+cron ini_file mount pam_limits:
+  limits:
+    backup: has no effect, because the run always retains the original
+hostname:
+  arguments:
+    use: only `systemd`, `debian` and `alpine` are implemented, which all use /etc/hostname
+ini_file:
+  arguments:
+    section_has_values: choosing among sections with the same name is not implemented. Use `blockinfile` or `template`
+ini_file tempfile:
+  fields:
+    path: always
+mount:
+  arguments:
+    opts_no_log: the options are stored in the plan. Put a password into a credentials file
