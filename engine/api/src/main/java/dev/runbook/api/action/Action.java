@@ -170,6 +170,11 @@ public sealed interface Action
         return before;
     }
 
+    /** Returns whether the success of the action makes its task count as changed. An upload only prepares a change. */
+    default boolean countsAsChange() {
+        return hasEffectToUndo() && !isTransfer();
+    }
+
     /** Returns whether the action only copies a file to or from a host. */
     default boolean isTransfer() {
         return false;

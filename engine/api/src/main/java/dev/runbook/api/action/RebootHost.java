@@ -35,6 +35,11 @@ public record RebootHost(String host, List<String> command, Duration deadline) i
     }
 
     @Override
+    public boolean countsAsChange() {
+        return true;
+    }
+
+    @Override
     public RollbackStrategy rollbackStrategy() {
         return new RollbackStrategy.PermanentChange(host + " was rebooted");
     }

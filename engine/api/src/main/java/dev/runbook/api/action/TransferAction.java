@@ -127,6 +127,11 @@ public sealed interface TransferAction extends Action {
         }
 
         @Override
+        public boolean countsAsChange() {
+            return replaces.orElse(false);
+        }
+
+        @Override
         public boolean changesHostState() {
             return false;
         }

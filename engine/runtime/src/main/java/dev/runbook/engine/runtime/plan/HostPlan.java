@@ -55,9 +55,9 @@ public record HostPlan(
                         || (!diffs.isEmpty() && before.hasReliableFiles()));
     }
 
-    /** Returns whether an action notifies the handlers of its step if it changes the host. An upload only prepares a change. */
+    /** Returns whether an action notifies the handlers of its step if it changes the host. */
     public static boolean notifiesHandlers(Action action) {
-        return action.hasEffectToUndo() && !action.isTransfer();
+        return action.countsAsChange();
     }
 
     /** Replaces the diffs of the selected paths by a note. */
