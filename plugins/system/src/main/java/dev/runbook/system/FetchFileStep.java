@@ -52,7 +52,7 @@ public final class FetchFileStep extends AbstractStepType<FetchFileStep.Paramete
         super(
                 "fetch",
                 Parameters.class,
-                "Copies a file from each host to the controller and verifies its SHA-256 checksum. The copy is readable"
+                "Copies a file from each host to the controller and verifies its SHA-256 checksum. A new copy is readable"
                         + " only by its owner. An existing file with different content is overwritten only with `force`. A rollback"
                         + " retains the copy.",
                 StepExecutionRole.READ_ONLY,

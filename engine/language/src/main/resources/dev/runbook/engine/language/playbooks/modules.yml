@@ -59,7 +59,7 @@ fetch:
     fail_on_missing: a missing file always fails the task. Use `ignore_errors`
   limits:
     validate_checksum: every transfer is verified
-    dest: the copy is readable only by its owner, and a rollback does not restore an earlier copy
+    dest: a new copy is readable only by its owner, and a rollback does not restore an earlier copy
   fields:
     dest: always
     checksum md5sum: on demand

@@ -162,6 +162,9 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
                 return ActionResultParser.createFailedResult(failure.get(), watch);
             }
             if (replaces) {
+                if (Files.exists(target)) {
+                    Files.setPosixFilePermissions(part, Files.getPosixFilePermissions(target));
+                }
                 DurableFile.replace(part, target);
             } else {
                 DurableFile.publish(part, target);
