@@ -327,7 +327,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         var failures = new FailureFormatter(style);
         return switch (outcome) {
             case RunOutcome.SuccessOutcome _
-            when RevertPlanBuilder.isPartialRevert(JournalFile.replayEvents(events())) -> {
+            when RevertPlanBuilder.isPartialRevert(events()) -> {
                 terminal.println(style.yellow("Partly reverted.") + " Run " + run
                         + " has taken back the steps that have an undo.");
                 terminal.println(

@@ -139,9 +139,10 @@ class FileStepsTest {
         assertThat(json.stdout())
                 .contains("partly-applied", "has run, and has no undo")
                 .doesNotContain("runbook revert");
-        CliRunner.resident(directory.resolve("state"))
-                .run("revert", result.runId(), "-y")
+        var revert = CliRunner.resident(directory.resolve("state"))
+                .run("revert", result.runId(), "-y", "--json")
                 .expect(ExitCode.STUCK);
+        assertThat(revert.stdout()).contains("\"outcome\":\"partly-applied\"");
         assertThat(host.resolve("kept")).doesNotExist();
         assertThat(host.resolve("migrated")).exists();
     }

@@ -2,6 +2,7 @@ package dev.runbook.engine.controller.reports;
 
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.engine.formats.text.OutputStyle;
+import dev.runbook.engine.runtime.execute.RevertPlanBuilder;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -37,7 +38,10 @@ public record FailureFormatter(OutputStyle style) {
     /** Returns the outcome of a run in one line, for the heading of a report. */
     public static String describeOutcome(RunOutcome outcome, List<RunEvent> events) {
         return switch (outcome) {
-            case RunOutcome.SuccessOutcome _ -> "Succeeded";
+            case RunOutcome.SuccessOutcome _ ->
+                RevertPlanBuilder.isPartialRevert(events)
+                        ? "Partly reverted: the changes of the commands without an undo remain"
+                        : "Succeeded";
             case RunOutcome.RolledBackOutcome rolledBack ->
                 rolledBack.remainingChanges().isEmpty()
                         ? "Rolled back: all hosts are in their original state"

@@ -9,6 +9,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.engine.runtime.execute.RevertScheduler.Position;
 import dev.runbook.engine.runtime.journal.MarkRevertedAction;
+import dev.runbook.engine.runtime.journal.RunEvent;
 import dev.runbook.engine.runtime.journal.RunState;
 import dev.runbook.engine.runtime.plan.HostPlan;
 import dev.runbook.engine.runtime.plan.Plan;
@@ -45,8 +46,10 @@ public record RevertPlanBuilder(NodeSet fleet, String run, RunState state) {
     private record HostRevert(Map<Position, HostPlan> steps, List<Problem> problems) {}
 
     /** Returns whether a run is a revert that cannot take back the changes of a command. */
-    public static boolean isPartialRevert(RunState revert) {
-        return revert.steps().values().stream().anyMatch(step -> step.roles().contains(PARTIAL_REVERT));
+    public static boolean isPartialRevert(List<RunEvent> events) {
+        return events.stream()
+                .anyMatch(event -> event instanceof RunEvent.StepIntended step
+                        && step.roles().contains(PARTIAL_REVERT));
     }
 
     public Planner.PlanningResult build(RunIdentity identity, Facts facts) {

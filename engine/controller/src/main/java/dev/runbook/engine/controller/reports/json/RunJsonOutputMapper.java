@@ -6,6 +6,7 @@ import dev.runbook.api.model.OperationFailure;
 import dev.runbook.engine.controller.reports.FollowUpCommandSuggester;
 import dev.runbook.engine.controller.reports.RunHistory;
 import dev.runbook.engine.controller.reports.RunHistoryFormatter;
+import dev.runbook.engine.runtime.execute.RevertPlanBuilder;
 import dev.runbook.engine.runtime.execute.RunOutcome;
 import dev.runbook.engine.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.engine.runtime.journal.RunEvent;
@@ -125,7 +126,7 @@ public final class RunJsonOutputMapper {
             List<String> lockedHosts) {
         return new RunJsonOutput.Outcome(
                 run.run(),
-                toRunStatus(outcome),
+                toRunStatus(outcome, run.events()),
                 exitCode,
                 toFailureCause(outcome).map(RunJsonOutputMapper::toFailureCause),
                 getUnresolvedActions(outcome).stream()
@@ -151,9 +152,12 @@ public final class RunJsonOutputMapper {
                         .toList());
     }
 
-    public static JsonOutputEnums.RunStatus toRunStatus(RunOutcome outcome) {
+    public static JsonOutputEnums.RunStatus toRunStatus(RunOutcome outcome, List<RunEvent> events) {
         return switch (outcome) {
-            case RunOutcome.SuccessOutcome _ -> JsonOutputEnums.RunStatus.SUCCEEDED;
+            case RunOutcome.SuccessOutcome _ ->
+                RevertPlanBuilder.isPartialRevert(events)
+                        ? JsonOutputEnums.RunStatus.PARTLY_APPLIED
+                        : JsonOutputEnums.RunStatus.SUCCEEDED;
             case RunOutcome.RolledBackOutcome _ -> JsonOutputEnums.RunStatus.ROLLED_BACK;
             case RunOutcome.StoppedAtCheckpointOutcome stopped ->
                 stopped.paused() ? JsonOutputEnums.RunStatus.PAUSED : JsonOutputEnums.RunStatus.PARTLY_APPLIED;

@@ -4,6 +4,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.engine.controller.reports.CliCommandResults;
 import dev.runbook.engine.controller.reports.FailureFormatter;
 import dev.runbook.engine.controller.reports.StepResult;
+import dev.runbook.engine.controller.reports.json.JsonOutputEnums;
 import dev.runbook.engine.controller.reports.json.RunJsonOutputMapper;
 import dev.runbook.engine.controller.reports.junit.JunitSuite.TestCase;
 import dev.runbook.engine.controller.reports.junit.JunitSuite.TestResult;
@@ -177,11 +178,12 @@ public record JunitSuiteBuilder(CliCommandResults findings) {
     private TestCase buildOutcomeTestCase(RunOutcome outcome) {
         var text = String.join(
                 "\n", new FailureFormatter(OutputStyle.PLAIN).renderOutcomeWithRevert(outcome, findings.events()));
-        var result = outcome instanceof RunOutcome.SuccessOutcome
+        var status = RunJsonOutputMapper.toRunStatus(outcome, findings.events());
+        var result = status == JsonOutputEnums.RunStatus.SUCCEEDED
                 ? new TestResult.PassedResult()
                 : new TestResult.FailedResult(
                         FailureFormatter.describeOutcome(outcome, findings.events()),
-                        EnumNames.toKebabCase(RunJsonOutputMapper.toRunStatus(outcome)),
+                        EnumNames.toKebabCase(status),
                         text);
         return new TestCase(findings.subject(), "the run succeeds", findings.duration(), result);
     }
