@@ -371,6 +371,27 @@ class PlaybooksTest extends LocalShellsTestBase {
     }
 
     @Test
+    void writesDatesAsAnsibleDoes() throws Exception {
+        write("pod.j2", """
+                #jinja2: trim_blocks: "true", lstrip_blocks: 'True'
+                  {% set pod = '{name: a, at: 2024-01-02T03:04:05Z}' | from_yaml %}
+                {{ pod.name }} {{ pod.at }} {{ pod.at | to_json }}
+                """);
+
+        succeed(PLAY + """
+                    - template: {src: DIR/pod.j2, dest: DIR/pod}
+                    - copy: {content: "{{ now() }}", dest: DIR/now}
+                    - {command: 'echo "at: 2024-01-02T03:04:05Z"', register: printed}
+                    - set_fact: {pod: "{{ printed.stdout | from_yaml }}"}
+                    - copy: {content: "{{ pod.at }}", dest: DIR/at}
+                """);
+
+        assertThat(directory.resolve("pod")).hasContent("a 2024-01-02 03:04:05+00:00 \"2024-01-02T03:04:05+00:00\"");
+        assertThat(directory.resolve("now")).content().matches("[-\\d]{10} [:.\\d]+");
+        assertThat(directory.resolve("at")).hasContent("2024-01-02 03:04:05+00:00");
+    }
+
+    @Test
     void expandsTildeAndIgnoresLabelsWithoutSelinux() throws Exception {
         var path = "~/" + Path.of(System.getenv("HOME")).toRealPath().relativize(directory.resolve("x"));
         var label = Files.exists(Path.of("/sys/fs/selinux/enforce")) ? "" : ", setype: etc_t";

@@ -13,6 +13,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -61,6 +62,20 @@ final class Dates {
 
     static String formatIso(LocalDateTime time, String separator) {
         return format(time, "%F") + separator + format(time, time.getNano() == 0 ? "%T" : "%T.%f");
+    }
+
+    static String formatUtc(LocalDateTime time, String separator) {
+        return formatIso(time, separator) + "+00:00";
+    }
+
+    /** Parses a timestamp such as {@code 2025-01-31T12:00:00Z}. As in Python, the precision is one microsecond. */
+    static Object parseUtc(String text) {
+        try {
+            return new JinjaValue.UtcDateTime(
+                    OffsetDateTime.parse(text).toLocalDateTime().truncatedTo(ChronoUnit.MICROS));
+        } catch (DateTimeException _) {
+            throw invalid("the date does not exist");
+        }
     }
 
     private static String format(LocalDateTime time, String format) {

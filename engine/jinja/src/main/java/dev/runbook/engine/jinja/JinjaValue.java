@@ -48,6 +48,9 @@ public sealed interface JinjaValue {
     /** Python's {@code datetime} without a time zone. */
     record DateTime(LocalDateTime time) implements JinjaValue {}
 
+    /** Python's {@code datetime} in UTC. It cannot be compared with a {@link DateTime}. */
+    record UtcDateTime(LocalDateTime time) implements JinjaValue {}
+
     /** The difference of two {@link DateTime} values. */
     record TimeDelta(Duration length) implements JinjaValue {}
 

@@ -42,6 +42,7 @@ record JsonFilters(Optional<String> indent, boolean sortsKeys, boolean isAscii) 
     private String format(Object value) {
         return switch (value) {
             case String text -> quote(text);
+            case JinjaValue.UtcDateTime(var time) -> quote(Dates.formatUtc(time, "T"));
             case JinjaValue.DateTime(var time) -> quote(Dates.formatIso(time, "T"));
             case Boolean flag -> flag.toString();
             case JinjaValue.None _ -> "null";

@@ -24,7 +24,11 @@ final class Lexer {
     record Token(Kind kind, String text, int offset) {}
 
     static final String HEADER = "#jinja2:";
-    private static final Pattern SETTING = Pattern.compile("\\s*(trim|lstrip)_blocks\\s*:\\s*(True|False)\\s*");
+
+    /** Before version 2.19, Ansible reads every quoted word as true, so only a quoted "true" means what it says. */
+    private static final Pattern SETTING =
+            Pattern.compile("\\s*(trim|lstrip)_blocks\\s*:\\s*(True|False|(['\"])[Tt]rue\\3)\\s*");
+
     static final Pattern OPENING = Pattern.compile("(\\{[{%#])([-+]?)");
     private static final Pattern RAW = Pattern.compile("(?U)\\s*raw\\s*(?:-%}\\s*|%})");
     private static final Pattern RAW_END = Pattern.compile("(?U)\\{%([-+]?)\\s*endraw\\s*(?:\\+%}|-%}\\s*|%})");
@@ -105,9 +109,9 @@ final class Lexer {
                 throw unsupported("the setting \"" + written.strip() + "\"").at(source.position());
             }
             if (setting.group(1).equals("trim")) {
-                trimsBlocks = Boolean.parseBoolean(setting.group(2));
+                trimsBlocks = !setting.group(2).equals("False");
             } else {
-                stripsBlocks = Boolean.parseBoolean(setting.group(2));
+                stripsBlocks = !setting.group(2).equals("False");
             }
         }
         offset = Math.min(line.length() + 1, text.length());

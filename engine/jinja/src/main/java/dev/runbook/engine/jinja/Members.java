@@ -79,6 +79,8 @@ final class Members {
             case Attributes(var values) -> LazyMap.lookUp(values, key);
             case Tuple(GroupingFilters.Group group)
             when GroupingFilters.Group.NAMES.contains(key) -> group.get(GroupingFilters.Group.NAMES.indexOf(key));
+            case JinjaValue.UtcDateTime _ ->
+                throw JinjaException.unsupported("an attribute of a date with a time zone");
             case JinjaValue.DateTime(var time) -> Dates.getAttribute(time, toText(key));
             case JinjaValue.TimeDelta(var length) -> Dates.getAttribute(length, toText(key));
             case Secret _ -> throw SecretValues.createMisuseError();

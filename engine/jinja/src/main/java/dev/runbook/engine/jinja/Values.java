@@ -77,6 +77,7 @@ public final class Values {
         return switch (value) {
             case Tuple _ -> "a tuple";
             case Range _ -> "a range";
+            case JinjaValue.UtcDateTime _ -> "a date with a time zone";
             case JinjaValue.DateTime _ -> "a date";
             case JinjaValue.TimeDelta _ -> "a difference of dates";
             case Callable _ -> "a function";
@@ -110,6 +111,9 @@ public final class Values {
     /** Returns the result of Python's {@code str}. */
     public static String toText(Object value) {
         EvaluationGuard.checkpoint();
+        if (value instanceof JinjaValue.UtcDateTime(var time)) {
+            return Dates.formatUtc(time, " ");
+        }
         if (value instanceof JinjaValue.DateTime(var time)) {
             return Dates.formatIso(time, " ");
         }
@@ -248,6 +252,9 @@ public final class Values {
             return Double.isInfinite(sum)
                     ? Double.compare(asDouble(left), asDouble(right))
                     : toDecimal(left).compareTo(toDecimal(right));
+        }
+        if (left instanceof JinjaValue.UtcDateTime(var first) && right instanceof JinjaValue.UtcDateTime(var second)) {
+            return first.compareTo(second);
         }
         if (left instanceof JinjaValue.DateTime(var first) && right instanceof JinjaValue.DateTime(var second)) {
             return first.compareTo(second);

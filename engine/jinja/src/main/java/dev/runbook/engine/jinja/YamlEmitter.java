@@ -149,6 +149,9 @@ final class YamlEmitter {
     }
 
     private void writeScalar(Object value, int indent, boolean isInFlow, int limit) {
+        if (isInFlow && (value instanceof JinjaValue.DateTime || value instanceof JinjaValue.UtcDateTime)) {
+            throw unsupported("a date in YAML output in flow style");
+        }
         if (!(value instanceof String text)) {
             write(
                     value == NONE

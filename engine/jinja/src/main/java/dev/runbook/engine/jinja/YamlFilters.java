@@ -19,6 +19,9 @@ final class YamlFilters {
     /** YAML forbids this marker inside a scalar, so it always starts a document. */
     private static final Pattern DOCUMENT_START = Pattern.compile("(?md)^(?=---(\\s|\\z))");
 
+    private static final Pattern UTC_TIMESTAMP =
+            Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,9})?Z");
+
     private YamlFilters() {}
 
     static Object parse(Object value) {
@@ -57,6 +60,9 @@ final class YamlFilters {
     private static Object convert(YamlValue value) {
         EvaluationGuard.checkpoint();
         return switch (value) {
+            case Scalar scalar
+            when scalar.isUnquotedYaml() && UTC_TIMESTAMP.matcher(scalar.text()).matches() ->
+                Dates.parseUtc(scalar.text());
             case Scalar scalar -> YamlScalars.toValue(scalar);
             case YamlValue.Sequence(var _, var items) ->
                 toList(items.stream().map(YamlFilters::convert).toList());

@@ -280,6 +280,9 @@ record StepModules(TaskScope scope, ModuleArguments arguments) {
 
     /** Converts a value as Ansible's argument validation does. */
     private Object coerce(Object value, ParameterSchema shape) {
+        if (value instanceof JinjaValue.DateTime || value instanceof JinjaValue.UtcDateTime) {
+            return coerce(Values.toText(value), shape);
+        }
         return switch (shape) {
             case ParameterSchema.OptionalSchema(var inner) -> coerce(value, inner);
             case ParameterSchema.BooleanSchema _ ->
