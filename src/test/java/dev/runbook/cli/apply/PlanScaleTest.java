@@ -32,26 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Isolated
 class PlanScaleTest {
-    private static final String PLAY = """
-            - hosts: all
-              gather_facts: false
-              %s
-              handlers:
-                - name: restart
-                  service: {name: app, state: restarted}
-              tasks:
-            """;
 
     private static final int TASKS_PER_GROUP = 4;
-    private static final String TASK_GROUP = """
-            - file: {path: /etc/app%1$d, state: directory, mode: "0755"}
-            - copy: {dest: /etc/app%1$d/name, content: "for {{ inventory_hostname }}"}
-            - template: {src: app.j2, dest: /etc/app%1$d/app.conf}
-              notify: restart
-            - lineinfile: {path: /etc/app%1$d/app.conf, line: "{{ item }}"}
-              loop: [debug]
-              when: inventory_hostname != 'other'
-            """;
 
     @TempDir
     private Path directory;
@@ -84,9 +66,25 @@ class PlanScaleTest {
     }
 
     private void planAndRender(int hosts, int tasks, String keyword) throws Exception {
-        var playbook = new StringBuilder(PLAY.formatted(keyword));
+        var playbook = new StringBuilder("""
+            - hosts: all
+              gather_facts: false
+              %s
+              handlers:
+                - name: restart
+                  service: {name: app, state: restarted}
+              tasks:
+            """.formatted(keyword));
         for (int group = 0; group < tasks / TASKS_PER_GROUP; group++) {
-            playbook.append(TASK_GROUP.formatted(group).indent(4));
+            playbook.append("""
+            - file: {path: /etc/app%1$d, state: directory, mode: "0755"}
+            - copy: {dest: /etc/app%1$d/name, content: "for {{ inventory_hostname }}"}
+            - template: {src: app.j2, dest: /etc/app%1$d/app.conf}
+              notify: restart
+            - lineinfile: {path: /etc/app%1$d/app.conf, line: "{{ item }}"}
+              loop: [debug]
+              when: inventory_hostname != 'other'
+            """.formatted(group).indent(4));
         }
         Files.writeString(directory.resolve("app.j2"), "port {{ hostvars[inventory_hostname].app_port }}\n");
         var request = new RunbookLoadRequest(

@@ -17,6 +17,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Locale;
@@ -61,7 +62,9 @@ final class Dates {
     }
 
     static String formatIso(LocalDateTime time, String separator) {
-        return format(time, "%F") + separator + format(time, time.getNano() == 0 ? "%T" : "%T.%f");
+        return format(time, "%F")
+                + separator
+                + format(time, time.get(ChronoField.MICRO_OF_SECOND) == 0 ? "%T" : "%T.%f");
     }
 
     static String formatUtc(LocalDateTime time, String separator) {

@@ -106,7 +106,7 @@ final class Predicates {
     }
 
     private static boolean isTruthy(Object value, Arguments arguments) {
-        return arguments.takeFlag("convert_bool") && value instanceof String
+        return (arguments.takeFlag("convert_bool") && value instanceof String)
                 ? ModuleArguments.parseBoolean(value).orElse(isTrue(value))
                 : isTrue(value);
     }
