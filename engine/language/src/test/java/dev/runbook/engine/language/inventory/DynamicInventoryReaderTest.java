@@ -10,7 +10,6 @@ import dev.runbook.engine.language.inventory.source.SudoPasswordAvailability;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,9 +125,11 @@ class DynamicInventoryReaderTest {
                 inventory.findHost(host).orElseThrow().vars().get(name));
     }
 
+    /** A process that another test is starting can inherit a file that this JVM writes. Linux then refuses to execute that file. */
     private void writeScript(String body) throws IOException {
-        write("hosts", "#!/bin/sh\n" + body);
-        Files.setPosixFilePermissions(directory.resolve("hosts"), PosixFilePermissions.fromString("rwx------"));
+        write("source", "#!/bin/sh\n" + body);
+        var install = new ProcessBuilder("install", "source", "hosts").directory(directory.toFile());
+        assertThat(install.start().onExit().join().exitValue()).isZero();
     }
 
     private void write(String name, String content) throws IOException {
