@@ -1,4 +1,4 @@
-/** Helpers for streams, resources and private files. */
+/** Helpers for streams, resources, private files and the search path. */
 @NullMarked
 package dev.runbook.engine.formats.io;
 

@@ -1,10 +1,10 @@
 package dev.runbook.engine.language.inventory;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.engine.formats.io.SearchPath;
 import dev.runbook.engine.formats.yaml.YamlDialect;
 import dev.runbook.engine.formats.yaml.YamlDocument;
 import dev.runbook.engine.language.inventory.source.InvocationEnvironment;
-import dev.runbook.engine.language.inventory.source.SearchPath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

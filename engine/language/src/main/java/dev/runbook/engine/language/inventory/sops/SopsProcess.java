@@ -3,7 +3,7 @@ package dev.runbook.engine.language.inventory.sops;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import dev.runbook.engine.language.inventory.source.SearchPath;
+import dev.runbook.engine.formats.io.SearchPath;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

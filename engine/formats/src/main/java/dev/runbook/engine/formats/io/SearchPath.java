@@ -1,4 +1,4 @@
-package dev.runbook.engine.language.inventory.source;
+package dev.runbook.engine.formats.io;
 
 import java.io.File;
 import java.nio.file.Files;
