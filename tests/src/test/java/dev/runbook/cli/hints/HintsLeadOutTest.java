@@ -167,7 +167,11 @@ class HintsLeadOutTest {
         site.bringHostsBack();
         site.run("runbook resume " + run + " --from-node etcd1" + options).expect(ExitCode.DONE);
         site.loseControllerState();
-        site.run("runbook revert " + run + " --from-node etcd1" + options).expect(ExitCode.DONE);
+        // The playbook has a command without an undo.
+        assertThat(site.run("runbook revert " + run + " --from-node etcd1" + options)
+                        .expect(ExitCode.STUCK)
+                        .stdout())
+                .contains("Partly reverted.");
         site.run("runbook runs clean " + run + options).expect(ExitCode.DONE);
 
         site.runOn(IncidentSite.HOSTS, "grep -qx old /srv/app/config && test ! -e /var/lib/runbook/runs/" + run);
