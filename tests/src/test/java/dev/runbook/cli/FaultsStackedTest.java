@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests a failure in each restore step during the API downtime of a kubeadm cluster. {@link RestoreStackedTest} covers
- * a failed verification.
+ * a failed verification. The full suite has the counterparts {@link FaultsExternalTest} and {@link CrashExternalTest} under
+ * systemd, and {@code KubeletRestartTest} on simulated kubeadm hosts.
  */
 @Tag("fleet")
 @Tag("kubernetes")
@@ -127,6 +128,7 @@ public class FaultsStackedTest {
 
     /** The kubelets restart before the run is resumed. Without an API server, they start pods but remove none. */
     @Test
+    @Tag("thorough")
     void resumesAfterControllerIsKilledDuringDowntime(@TempDir Path directory) throws InterruptedException {
         var cluster = harness.controlPlane();
         cluster.awaitSettled();

@@ -67,7 +67,9 @@ class DoctorMutationTest {
     /** One of two mistakes, with its own independent check. */
     private record Fault(BooleanSupplier hasEffect, Predicate<RootCause> isNamedBy) {}
 
+    /** In the full suite, {@code ConfigurationChecksTest} has the rules, and {@link DoctorFieldReportsTest} a real kubeadm host. */
     @Test
+    @Tag("thorough")
     void diagnosesTwoFixedMutations(@TempDir Path directory) throws IOException {
         var scores = runMutations(directory, 0, 16, 2, false);
         assertThat(scores)

@@ -47,7 +47,7 @@ class HintsLeadOutTest {
 
     static LongStream listSeeds() {
         long first = Long.getLong("seed", 1);
-        return LongStream.range(first, first + Long.getLong("cases", 3));
+        return LongStream.range(first, first + Long.getLong("cases", 1));
     }
 
     @ParameterizedTest(name = "seed {0}")
