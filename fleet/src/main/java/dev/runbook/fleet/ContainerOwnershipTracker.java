@@ -1,6 +1,7 @@
 package dev.runbook.fleet;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ final class ContainerOwnershipTracker {
     private static final String FLEET = "dev.runbook.fleet";
     private static final String OWNER = "dev.runbook.fleet.owner";
     private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration CONCURRENT_REMOVAL_TIMEOUT = Duration.ofMinutes(3);
     private static final String NAMESPACE = readPidNamespace();
     private static final Pattern IDENTITY = Pattern.compile("(?<namespace>.*)/(?<pid>[0-9]{1,10})#[0-9]+");
 
@@ -76,25 +78,38 @@ final class ContainerOwnershipTracker {
                 .forEach(network -> removeNetwork(network.getId()));
     }
 
-    private static boolean removeContainer(String id) {
-        try {
-            DockerEngineClient.getClient()
-                    .removeContainerCmd(id)
-                    .withForce(true)
-                    .withRemoveVolumes(true)
-                    .exec();
-            return true;
-        } catch (NotFoundException gone) {
-            return false;
-        }
+    private static String removeContainer(String id) {
+        DockerClient docker = DockerEngineClient.getClient();
+        remove(
+                "container " + id,
+                () -> docker.removeContainerCmd(id)
+                        .withForce(true)
+                        .withRemoveVolumes(true)
+                        .exec());
+        return id;
     }
 
     private static void removeNetwork(String id) {
-        try {
-            DockerEngineClient.getClient().removeNetworkCmd(id).exec();
-        } catch (NotFoundException gone) {
-            return;
-        }
+        remove(
+                "network " + id,
+                () -> DockerEngineClient.getClient().removeNetworkCmd(id).exec());
+    }
+
+    /**
+     * Repeats a removal until the object is gone. Clusters that start together find the same orphans, and Docker
+     * refuses a removal while another one is in progress.
+     */
+    private static void remove(String object, Runnable removal) {
+        Poller.pollUntil("the removal of " + object, CONCURRENT_REMOVAL_TIMEOUT, () -> {
+            try {
+                removal.run();
+                return "";
+            } catch (NotFoundException gone) {
+                return "";
+            } catch (DockerException refused) {
+                return refused.toString();
+            }
+        });
     }
 
     private static String formatProcessIdentity(ProcessHandle process) {
