@@ -39,9 +39,7 @@ import javax.crypto.spec.SecretKeySpec;
  * The workload from which the JVM records the startup cache ({@code -XX:AOTCacheOutput}). It runs during a build or an
  * installation, so it opens no network connection and changes only temporary directories.
  *
- * <p>Run it with {@code -XX:TieredStopAtLevel=2}. The JVM later compiles each method early, at the level that it had
- * during the training. Level 4 costs a short run more than it saves. Level 1 is final, so that SHA-256 would never use
- * the CPU's instructions.
+ * <p>Run it with the JVM options in src/dist/training.options.
  */
 public final class StartupTraining {
     private static final String INVENTORY = """
@@ -101,7 +99,21 @@ public final class StartupTraining {
                 applyToLocalShells(directory.path(), PLAYBOOK, release);
             }
             applyToLocalShells(directory.path(), STAGED_PLAYBOOK, "second");
+            planLargePlaybook(directory.path());
         }
+    }
+
+    /** Runs the code for one task on one host often enough for the JVM to compile it. */
+    private static void planLargePlaybook(Path directory) throws IOException {
+        var playbook = new StringBuilder(PLAYBOOK.replace("serial: 1", "name: Large"));
+        for (int file = 0; file < 15; file++) {
+            playbook.append("    - template: {src: app.j2, dest: '{{ app }}/%d.conf'}\n".formatted(file));
+            playbook.append("    - copy: {content: 'release {{ release }}', dest: /etc/%d.txt}\n".formatted(file));
+        }
+        var site = Files.writeString(directory.resolve("large.yml"), playbook);
+        var hosts = Files.writeString(directory.resolve("hosts.ini"), "web[1:40] directory=/srv release=first\n");
+        // The user's own settings may make the plan fail, which only leaves its methods out of the cache.
+        var _ = Main.executeCommandLine("plan", site.toString(), "-i", hosts.toString(), "--simulate");
     }
 
     /** Loads the classes that only connections to real hosts and members need. See src/dist/list-startup-classes. */
