@@ -308,10 +308,15 @@ public record PathAction(String path, Goal goal, RequestedFileAttributes attribu
         if (goal instanceof Archive archive) {
             effects.add(new Effect.WritesIntoDirectory(path, "", Optional.of(archive.source())));
         }
-        findFileName()
-                .ifPresent(name -> effects.add(new Effect.WritesIntoDirectory(
-                        path, name, goal instanceof Copy copy ? Optional.of(copy.source()) : Optional.empty())));
-        options.findRetainedPath().map(Effect.CreatesFile::new).ifPresent(effects::add);
+        var fileName = findFileName();
+        if (fileName.isPresent()) {
+            effects.add(new Effect.WritesIntoDirectory(
+                    path, fileName.get(), goal instanceof Copy copy ? Optional.of(copy.source()) : Optional.empty()));
+        }
+        var retained = options.findRetainedPath();
+        if (retained.isPresent()) {
+            effects.add(new Effect.CreatesFile(retained.get()));
+        }
         if (!attributes.isEmpty()) {
             effects.add(new Effect.SetsAttributes(attributes));
         }

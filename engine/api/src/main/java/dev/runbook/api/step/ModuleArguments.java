@@ -32,7 +32,7 @@ public record ModuleArguments(Map<String, Object> values, Set<String> flags) {
 
     /** Removes an argument if its text is one of the given ones, ignoring case. Any other value is refused later. */
     public ModuleArguments ignoreIf(String name, String... texts) {
-        if (Stream.of(texts).anyMatch(String.valueOf(values.get(name))::equalsIgnoreCase)) {
+        if (values.containsKey(name) && Stream.of(texts).anyMatch(String.valueOf(values.get(name))::equalsIgnoreCase)) {
             values.remove(name);
         }
         return this;

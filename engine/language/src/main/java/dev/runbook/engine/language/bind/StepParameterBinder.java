@@ -111,16 +111,21 @@ public final class StepParameterBinder {
         var components = new ArrayList<Object>();
         for (var field : shape.fields()) {
             var value = values.get(field.name());
-            var converter = new ValueConverter(
-                    environment,
-                    position,
-                    problem -> problems.accept(problem.withSummary(field.name() + ": " + problem.summary())));
-            (value == null
-                            ? ParameterReader.getConstantValue(reader.readDefault(field))
-                            : value instanceof RenderedTemplate
-                                    ? Optional.of(value)
-                                    : converter.convert(value, field.shape()))
-                    .ifPresent(components::add);
+            Optional<?> component;
+            if (value == null) {
+                component = ParameterReader.getConstantValue(reader.readDefault(field));
+            } else if (value instanceof RenderedTemplate) {
+                component = Optional.of(value);
+            } else {
+                var converter = new ValueConverter(
+                        environment,
+                        position,
+                        problem -> problems.accept(problem.withSummary(field.name() + ": " + problem.summary())));
+                component = converter.convert(value, field.shape());
+            }
+            if (component.isPresent()) {
+                components.add(component.get());
+            }
         }
         return components.size() < shape.fields().size()
                 ? Optional.empty()

@@ -88,10 +88,12 @@ public final class HostVariables {
     public Object lookUp(String name) {
         var value = values.get(name);
         if (value == null) {
-            value = overrides
-                    .apply(name)
-                    .map(found -> found instanceof YamlValue written ? evaluate(written, List.of(name)) : found)
-                    .orElseGet(() -> load(name));
+            value = overrides.apply(name).orElse(null);
+            if (value == null) {
+                value = load(name);
+            } else if (value instanceof YamlValue written) {
+                value = evaluate(written, List.of(name));
+            }
             values.put(name, value);
         }
         return value;

@@ -40,9 +40,11 @@ record Task(
     }
 
     static Optional<YamlValue> find(Mapping owner, String key) {
-        return owner.findMappingEntry(key)
-                .map(MappingEntry::value)
-                .filter(value -> !(value instanceof Scalar scalar && scalar.isNull()));
+        var entry = owner.findMappingEntry(key).orElse(null);
+        if (entry == null || (entry.value() instanceof Scalar scalar && scalar.isNull())) {
+            return Optional.empty();
+        }
+        return Optional.of(entry.value());
     }
 
     /** Returns the items of a list, or any other value as the only item. */
@@ -87,10 +89,12 @@ record Task(
     /** Returns the values of a keyword from the play down to this task. */
     List<YamlValue> listInherited(String key) {
         var values = new ArrayList<YamlValue>();
-        for (var keys : parents) {
-            find(keys, key).ifPresent(values::add);
+        for (int depth = 0; depth <= parents.size(); depth++) {
+            var value = find(depth < parents.size() ? parents.get(depth) : own, key);
+            if (value.isPresent()) {
+                values.add(value.get());
+            }
         }
-        find(own, key).ifPresent(values::add);
         return values;
     }
 
@@ -210,9 +214,11 @@ record Task(
 
     /** Returns the conditions under {@code when}, from the play down to this task. */
     List<YamlValue> listConditions() {
-        return listInherited("when").stream()
-                .flatMap(value -> listItems(Optional.of(value)).stream())
-                .toList();
+        var conditions = new ArrayList<YamlValue>();
+        for (var value : listInherited("when")) {
+            conditions.addAll(listItems(Optional.of(value)));
+        }
+        return conditions;
     }
 
     /** Returns the value of a keyword such as {@code changed_when}, if it is written as true or false. */

@@ -343,7 +343,7 @@ record TaskEvaluator(TaskScope scope) {
     /** Returns the host that executes a task in place of its own host. For {@code connection: local}, that is localhost. */
     static Optional<InventoryHost> findDelegate(TaskScope scope) {
         var named = findNamedDelegate(scope);
-        if (scope.findKeyword("connection").filter("local"::equals).isEmpty()
+        if (!scope.findKeyword("connection").equals(Optional.of("local"))
                 || hasOwnConnection(named.orElse(scope.state.host))) {
             return named;
         }

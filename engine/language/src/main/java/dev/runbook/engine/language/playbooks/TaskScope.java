@@ -74,22 +74,21 @@ final class TaskScope implements PrivateValues {
         this.locals = locals;
         earlierPrivateReads = expansion.privateReads;
         variables = new HostVariables(expansion.inventory, state.host, this::find);
-        var exported = new ArrayList<Role>();
-        play.roles.forEach(role -> exported.addAll(role.listWithDependencies()));
-        var parents = task.roles().subList(0, Math.max(0, task.roles().size() - 1));
-        var own = task.findRole().map(Role::listWithDependencies).orElse(List.of());
-        for (var roles : List.of(exported, own, parents)) {
-            roles.forEach(role -> defaults.add(role.defaults()));
+        if (!play.keys.entries().isEmpty()) {
+            upper.add(play.variables);
+            upper.add(state.playVariables);
         }
-        task.findRole().ifPresent(role -> defaults.add(role.defaults()));
-        upper.addAll(play.keys.entries().isEmpty() ? List.of() : List.of(play.variables, state.playVariables));
-        exported.forEach(role -> upper.add(role.variables()));
-        parents.forEach(role -> upper.addAll(List.of(role.entryVariables(), role.variables())));
-        own.forEach(role -> upper.add(role.variables()));
-        task.findRole().ifPresent(role -> upper.add(role.entryVariables()));
-        task.listInherited("vars").forEach(value -> upper.add(Task.readVariables(Optional.of(value))));
-        upper.addAll(List.of(state.includedVariables, state.variables));
-        task.roles().forEach(role -> upper.add(role.parameters()));
+        if (!play.roles.isEmpty() || !task.roles().isEmpty()) {
+            addLayersOfRoles();
+        }
+        for (var value : task.listInherited("vars")) {
+            upper.add(Task.readVariables(Optional.of(value)));
+        }
+        upper.add(state.includedVariables);
+        upper.add(state.variables);
+        for (var role : task.roles()) {
+            upper.add(role.parameters());
+        }
         upper.add(task.parameters());
         // The variables of an include have the precedence of parameters, also in its own keywords.
         if (task.includes("tasks|role")) {
@@ -99,6 +98,35 @@ final class TaskScope implements PrivateValues {
             task.findRole().ifPresent(role -> upper.add(role.parameters()));
         }
         upper.addAll(List.of(expansion.extraVariables, locals));
+    }
+
+    private void addLayersOfRoles() {
+        var exported = new ArrayList<Role>();
+        for (var role : play.roles) {
+            exported.addAll(role.listWithDependencies());
+        }
+        var parents = task.roles().subList(0, Math.max(0, task.roles().size() - 1));
+        var innermost = task.findRole();
+        var own = innermost.map(Role::listWithDependencies).orElse(List.of());
+        for (var roles : List.of(exported, own, parents)) {
+            for (var role : roles) {
+                defaults.add(role.defaults());
+            }
+        }
+        for (var role : exported) {
+            upper.add(role.variables());
+        }
+        for (var role : parents) {
+            upper.add(role.entryVariables());
+            upper.add(role.variables());
+        }
+        for (var role : own) {
+            upper.add(role.variables());
+        }
+        if (innermost.isPresent()) {
+            defaults.add(innermost.get().defaults());
+            upper.add(innermost.get().entryVariables());
+        }
     }
 
     TaskScope with(Map<String, Object> added) {
@@ -164,16 +192,27 @@ final class TaskScope implements PrivateValues {
     }
 
     private Optional<Object> find(String name) {
-        return findSpecial(name)
-                .or(() -> findIn(upper, name))
-                .or(() -> task.source()
-                        .flatMap(step -> step.names()
-                                .findValue(name, toExpressionScope(), task.own().position())))
-                .or(() -> findFact(name))
-                .or(() -> findIn(List.of(state.addedVariables), name))
-                .or(() -> state.host.vars().containsKey(name)
-                        ? Optional.empty()
-                        : findIn(defaults, name).or(() -> findFallback(name)));
+        var value = findSpecial(name);
+        if (value.isEmpty()) {
+            value = findIn(upper, name);
+        }
+        if (value.isEmpty() && task.source().isPresent()) {
+            value = task.source()
+                    .get()
+                    .names()
+                    .findValue(name, toExpressionScope(), task.own().position());
+        }
+        if (value.isEmpty()) {
+            value = findFact(name);
+        }
+        if (value.isEmpty()) {
+            value = findIn(List.of(state.addedVariables), name);
+        }
+        if (value.isPresent() || state.host.vars().containsKey(name)) {
+            return value;
+        }
+        value = findIn(defaults, name);
+        return value.isPresent() ? value : findFallback(name);
     }
 
     /** Returns the variables for an expression that the loader has checked. Such an expression has the runbook's names itself. */
@@ -216,12 +255,13 @@ final class TaskScope implements PrivateValues {
     }
 
     private Optional<Object> findIn(List<Map<String, Object>> layers, String name) {
-        return findWritten(layers, name).map(this::read);
+        var written = findWritten(layers, name);
+        return written.isEmpty() ? written : Optional.of(read(written.get()));
     }
 
     private static Optional<Object> findWritten(List<Map<String, Object>> layers, String name) {
-        for (var layer : layers.reversed()) {
-            var value = layer.get(name);
+        for (int index = layers.size() - 1; index >= 0; index--) {
+            var value = layers.get(index).get(name);
             if (value != null) {
                 return Optional.of(value);
             }
@@ -490,7 +530,8 @@ final class TaskScope implements PrivateValues {
     }
 
     Optional<Object> findKeyword(String key) {
-        return task.findInherited(key).flatMap(this::evaluateNow);
+        var written = task.findInherited(key);
+        return written.isEmpty() ? Optional.empty() : evaluateNow(written.get());
     }
 
     Optional<Boolean> findFlag(String key) {
@@ -514,6 +555,9 @@ final class TaskScope implements PrivateValues {
 
     /** Returns whether a keyword has the given value, or has a value that a forecast does not know. */
     boolean mayHaveFlag(String key, boolean value) {
+        if (task.findInherited(key).isEmpty()) {
+            return false;
+        }
         try {
             return expansion.stages.evaluate(task, () -> findFlag(key)).orElse(!value) == value;
         } catch (MissingValueException e) {
@@ -523,9 +567,14 @@ final class TaskScope implements PrivateValues {
 
     /** Returns whether all conditions hold. Each is a condition or a list of conditions. */
     boolean holds(List<YamlValue> conditions) {
-        return conditions.stream()
-                .flatMap(value -> Task.listItems(Optional.of(value)).stream())
-                .allMatch(this::holds);
+        for (var value : conditions) {
+            for (var condition : Task.listItems(Optional.of(value))) {
+                if (!holds(condition)) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private boolean holds(YamlValue condition) {
@@ -592,13 +641,15 @@ final class TaskScope implements PrivateValues {
     /** Evaluates the arguments of the task's module, except for {@code apply}. Null counts as a missing argument. */
     ModuleArguments evaluateArguments() {
         var values = new LinkedHashMap<String, Object>();
-        readArguments().forEach((name, argument) -> {
-            if (!name.equals("apply")) {
-                evaluateArgument(argument)
-                        .filter(value -> value != JinjaValue.None.NONE)
-                        .ifPresent(value -> values.put(name, value));
+        for (var argument : readArguments().entrySet()) {
+            if (argument.getKey().equals("apply")) {
+                continue;
             }
-        });
+            var value = evaluateArgument(argument.getValue()).orElse(JinjaValue.None.NONE);
+            if (value != JinjaValue.None.NONE) {
+                values.put(argument.getKey(), value);
+            }
+        }
         if (!task.getModule().startsWith("include_")) {
             requireNoPartialResult(values);
         }
