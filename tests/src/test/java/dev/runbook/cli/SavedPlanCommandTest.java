@@ -38,6 +38,7 @@ class SavedPlanCommandTest {
         program = CliRunner.resident(directory.resolve("state"));
         inventory = copy(CliRunner.home().resolve("inventory/simulated.yml"), "inventory.yml");
         runbook = CliRunner.copyShippedRunbooks(directory).resolve("restore.yml");
+        Files.writeString(runbook, Files.readString(runbook) + "  - include: parts/verify-writes.yml\n");
         snapshot = SimulatedBackup.writeTo(directory.resolve("snapshot.db"));
         plan = directory.resolve("plan.json");
         runSuccessfully(
@@ -113,7 +114,7 @@ class SavedPlanCommandTest {
     void rejectsSavedPlanWhenAnyInputHasChanged() throws IOException {
         assertRejectedAfterEdit(
                 runbook, text -> text + "# mine\n", runbook + " has changed since the plan was created");
-        var part = runbook.resolveSibling("parts/stop-control-plane.yml");
+        var part = runbook.resolveSibling("parts/verify-writes.yml");
         assertRejectedAfterEdit(part, text -> text + "# mine\n", part + " has changed since the plan was created");
         assertRejectedAfterEdit(
                 inventory,

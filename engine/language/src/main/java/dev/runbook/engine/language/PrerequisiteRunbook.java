@@ -23,7 +23,8 @@ public record PrerequisiteRunbook(InputDeclaration input, RunbookLoadRequest req
                 .map(name -> new PrerequisiteRunbook(
                         input,
                         new RunbookLoadRequest(
-                                Path.of(input.position().file()).resolveSibling(name),
+                                RunbookFiles.findShippedRunbook(request.environment(), name)
+                                .orElseGet(() -> Path.of(input.position().file()).resolveSibling(name)),
                                 request.inventories(),
                                 request.values().stream()
                                         .map(value -> new RunbookLoadRequest.InputArgument(

@@ -69,7 +69,7 @@ final class RunbookFiles {
         if (text.matches("\\P{Cntrl}+\\.ya?ml")) {
             return Optional.of(Path.of(from.name()).resolveSibling(text));
         }
-        var shipped = findShippedRunbook(text);
+        var shipped = findShippedRunbook(environment, text);
         if (shipped.isEmpty()) {
             problems.accept(Problem.at(
                     reference.position(),
@@ -83,7 +83,7 @@ final class RunbookFiles {
         return shipped;
     }
 
-    private Optional<Path> findShippedRunbook(String name) {
+    static Optional<Path> findShippedRunbook(InvocationEnvironment environment, String name) {
         if (!SHIPPED_NAME.matcher(name).matches()) {
             return Optional.empty();
         }
@@ -110,7 +110,7 @@ final class RunbookFiles {
         var name = stripExtension(reference.text());
         var hint = !problem.code().equals("file-missing")
                 ? problem.next()
-                : findShippedRunbook(name).isPresent()
+                : findShippedRunbook(environment, name).isPresent()
                         ? "to use the runbook that is shipped with this program, write its name without the extension: "
                                 + name
                         : "check the include path, which is relative to the directory of the including file";

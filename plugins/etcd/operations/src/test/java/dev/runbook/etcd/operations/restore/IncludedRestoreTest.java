@@ -87,7 +87,9 @@ class IncludedRestoreTest {
     /** Ignoring the input would restore the backup itself, and lose the writes that the user wants to keep. */
     @Test
     void replaysForWrapperWithSameInputsAndRejectsAnyOtherWrapper(@TempDir Path directory) throws IOException {
-        var restore = Repository.ROOT.resolve("runbooks/restore.yml");
+        // A copy needs no other file next to it.
+        var shipped = Repository.ROOT.resolve("runbooks");
+        var restore = Files.copy(shipped.resolve("restore.yml"), directory.resolve("restore.yml"));
         for (var inputs : List.of("inputs_from: " + restore, "inputs: {snapshot: path, until: string}")) {
             var wrapper = Files.writeString(
                     directory.resolve("wrapper.yml"), inputs + "\nsteps: [include: " + restore + "]\n");
@@ -97,7 +99,7 @@ class IncludedRestoreTest {
                     List.of(new RunbookLoadRequest.InputArgument("{snapshot: a.db, until: 42}", "-e")),
                     Optional.empty(),
                     Set.of(),
-                    new InvocationEnvironment(directory, directory, "me"));
+                    new InvocationEnvironment(directory, directory, "me").withShippedRunbooks(shipped));
             var loader = new RunbookLoader(Catalog.installed());
 
             var failed = (RunbookLoadResult.LoadFailure) loader.load(request);
