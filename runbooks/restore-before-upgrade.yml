@@ -56,7 +56,17 @@ steps:
       skip_hash_check: '{{ inputs.skip_hash_check }}'
       version: '{{ inputs.version if inputs.version != "" else steps.earlier.etcd_version }}'
       image: '{{ inputs.image if inputs.version != "" else steps.earlier.etcd_image }}'
-  - include: parts/stop-control-plane.yml
+  # The kubelets stay stopped until the members start, which avoids waiting for their 20 s directory scan. The grace period is
+  # short because an API server waits for open watches until it is killed, and the restore discards in-flight writes anyway.
+  - name: Stop every API server, controller-manager and scheduler
+    hosts: kube_control_plane
+    # The pre-flight checks reject a running API server that this step cannot stop.
+    if_present: true
+    stop-apiserver:
+      grace: 1s
+  # Members stop one at a time, with the leader last. A member counts as stopped once it has released the lock on its database.
+  - name: Stop every member
+    stop-etcd:
   - name: Switch to the earlier manifests
     hosts: etcd:kube_control_plane
     if_present: true
@@ -70,7 +80,20 @@ steps:
   - include: parts/start-restored-members.yml
     with:
       version: '{{ inputs.version if inputs.version != "" else steps.earlier.etcd_version }}'
-  - include: parts/start-apiservers.yml
+  # Failures after the commit step are not rolled back, because clients are about to write to the restored cluster.
+  - name: Commit
+    commit:
+  - name: Release the leader leases of the controller-manager and scheduler
+    release-leader-leases:
+  # This step also restarts the kubelets, because they cache pods from before the restore.
+  - name: Start every API server, controller-manager and scheduler
+    hosts: kube_control_plane
+    if_present: true
+    start-apiserver:
+  - name: Verify the API servers
+    hosts: kube_control_plane
+    if_present: true
+    verify: {etcd: false, api_server: true}
   # The API is already available. This step only reports problems, such as restored Node objects whose machines no longer exist.
   - name: Run post-restore checks
     post-restore-checks:

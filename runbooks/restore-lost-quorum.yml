@@ -19,14 +19,8 @@ inputs:
   survivor: {type: string, default: '', description: HOST or HOST:/DIRECTORY whose data is salvaged. Defaults to the data with the most recent log}
 
 steps:
-  - name: Run pre-flight checks on every node
-    hosts: etcd:kube_control_plane
-    preflight:
-      snapshot: '{{ inputs.snapshot }}'
-      allow: '{{ inputs.allow }}'
   # Without quorum, the safety snapshot may fail. That is acceptable, because the salvaged snapshot has the same data and the old
   # data directories are retained.
-  - name: Take a safety snapshot of the current cluster
-    snapshot: {if_possible: true, max_mb: 100, allow: [no-safety-snapshot]}
-  - include: parts/replace-data.yml
-  - include: parts/verify-writes.yml
+  - include: restore.yml
+    with:
+      allow: '{{ inputs.allow + ["no-safety-snapshot"] }}'

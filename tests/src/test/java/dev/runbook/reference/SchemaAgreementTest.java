@@ -87,7 +87,7 @@ class SchemaAgreementTest {
 
     @Test
     void acceptsShippedRunbooksAndInventories() throws IOException {
-        for (var runbook : List.of("restore.yml", "parts/replace-data.yml", "add-member.yml", "backup.yml")) {
+        for (var runbook : List.of("restore.yml", "parts/join-member.yml", "add-member.yml", "backup.yml")) {
             assertThat(validate(
                             RUNBOOK,
                             Files.readString(REPOSITORY_ROOT.resolve("runbooks/" + runbook)),

@@ -24,7 +24,8 @@ public record PrerequisiteRunbook(InputDeclaration input, RunbookLoadRequest req
                         input,
                         new RunbookLoadRequest(
                                 RunbookFiles.findShippedRunbook(request.environment(), name)
-                                .orElseGet(() -> Path.of(input.position().file()).resolveSibling(name)),
+                                        .orElseGet(() ->
+                                                Path.of(input.position().file()).resolveSibling(name)),
                                 request.inventories(),
                                 request.values().stream()
                                         .map(value -> new RunbookLoadRequest.InputArgument(
