@@ -38,16 +38,21 @@ public enum ControlPlaneService {
                         .flatMap(member -> member.source() instanceof MemberConfigSource.SystemdUnitSource unit
                                 ? Optional.of(unit.unit())
                                 : Optional.empty());
-            case API_SERVER ->
-                ApiServerFacts.of(host)
-                        .map(ApiServerFacts::starter)
-                        // Facts with the effective flags name the component, whether a pod or a unit starts it.
-                        .map(starter -> starter.equals(component)
-                                        && host.manifest(component).isEmpty()
-                                ? component + ".service"
-                                : starter)
-                        .filter(host.units()::containsKey);
+            case API_SERVER -> findApiServerUnit(host);
         };
+    }
+
+    private Optional<String> findApiServerUnit(HostFacts host) {
+        var apiServer = ApiServerFacts.of(host);
+        if (apiServer.isEmpty()) {
+            return Optional.empty();
+        }
+        var unit = apiServer.get().starter();
+        // Facts with the effective flags name the component, whether a pod or a unit starts it.
+        if (unit.equals(component) && host.manifest(component).isEmpty()) {
+            unit = component + ".service";
+        }
+        return host.units().containsKey(unit) ? Optional.of(unit) : Optional.empty();
     }
 
     /** Returns the path of the service's static pod manifest on the host. Empty for a systemd unit. */
@@ -64,7 +69,7 @@ public enum ControlPlaneService {
     }
 
     public boolean isConfiguredOn(HostFacts host) {
-        return findUnit(host).isPresent() || findManifestPath(host).isPresent();
+        return findUnit(host).isPresent() || host.manifest(component).isPresent();
     }
 
     /** Returns the systemd units on the host that interrupt this service when they stop. */
